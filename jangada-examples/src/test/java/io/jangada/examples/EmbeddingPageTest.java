@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code on the page docs/embedding.md with three nodes. */
+/** Runs the code of docs/embedding.md and its guides with three nodes. */
 @Timeout(90)
 final class EmbeddingPageTest {
     private final Path folder;
@@ -179,7 +179,8 @@ final class EmbeddingPageTest {
 
     @Test
     void thePageShowsThisCode() throws IOException {
-        PageCode.requireShown("EmbeddingPageTest", 6, "embedding.md");
+        PageCode.requireShown(
+                "EmbeddingPageTest", 6, "embedding.md", "reads.md", "snapshots-and-backups.md", "membership.md");
     }
 
     /** The page shows the class from its Javadoc on, without the method main, which is the last. */
