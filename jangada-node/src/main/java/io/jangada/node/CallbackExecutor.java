@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +27,11 @@ final class CallbackExecutor implements Executor {
     private static final int MAX_THREADS = 64;
     private static final long IDLE_SECONDS = 2;
 
+    private volatile @Nullable Executor executor;
+    /** The executor if it belongs to this node alone. */
     private volatile @Nullable ThreadPoolExecutor threads;
+
+    private final AtomicInteger unfinished = new AtomicInteger();
     private final Map<Thread, UserCalls.Call> running = new ConcurrentHashMap<>();
     private final AtomicLong callNumber = new AtomicLong();
     private long previouslyCompleted = -1;
@@ -41,14 +46,21 @@ final class CallbackExecutor implements Executor {
                 });
         pool.allowCoreThreadTimeOut(true);
         threads = pool;
+        executor = pool;
+    }
+
+    /** Starts using an executor that several nodes share, and that adds threads while tasks block. */
+    void startOn(Executor shared) {
+        executor = shared;
     }
 
     @Override
     public void execute(Runnable task) {
-        ThreadPoolExecutor pool = threads;
+        Executor pool = executor;
         if (pool == null) {
             task.run();
         } else {
+            unfinished.incrementAndGet();
             pool.execute(() -> run(task));
         }
     }
@@ -60,6 +72,7 @@ final class CallbackExecutor implements Executor {
             task.run();
         } finally {
             running.remove(thread);
+            unfinished.decrementAndGet();
         }
     }
 
@@ -75,8 +88,7 @@ final class CallbackExecutor implements Executor {
 
     /** Returns whether all tasks have returned. */
     boolean isIdle() {
-        ThreadPoolExecutor pool = threads;
-        return pool == null || (pool.getQueue().isEmpty() && running.isEmpty() && pool.getActiveCount() == 0);
+        return unfinished.get() == 0;
     }
 
     /**

@@ -45,27 +45,32 @@ final class NodeLifecycle<R> {
 
     void startThreads() {
         String name = "jangada-" + self + "-";
-        start(worker -> new WorkerThread(worker, clock, name + worker.roleName()));
+        start(
+                () -> callbacks.start(name + "callbacks"),
+                worker -> new WorkerThread(worker, clock, name + worker.roleName()));
     }
 
     void startOn(WorkerPool pool) {
-        start(worker -> pool.runnerFor(worker, kindOf(worker), clock));
+        start(() -> callbacks.startOn(pool.callbacks()), worker -> pool.runnerFor(worker, kindOf(worker), clock));
     }
 
     private WorkerPool.Kind kindOf(Worker worker) {
         if (worker == loop) {
             return WorkerPool.Kind.LOOP;
         }
-        return worker == workers.journal() || worker == workers.applier() ? WorkerPool.Kind.DISK : WorkerPool.Kind.SLOW;
+        if (worker == workers.applier()) {
+            return WorkerPool.Kind.USER;
+        }
+        return worker == workers.journal() ? WorkerPool.Kind.DISK : WorkerPool.Kind.SLOW;
     }
 
-    private synchronized void start(Function<Worker, WorkerRunner> runnerFor) {
+    private synchronized void start(Runnable startCallbacks, Function<Worker, WorkerRunner> runnerFor) {
         if (closed || !runners.isEmpty()) {
             throw new IllegalStateException(
                     "node " + self + " has already been started or closed; assemble a new node to start again");
         }
         LogProviderCheck.warnOnce();
-        callbacks.start("jangada-" + self + "-callbacks");
+        startCallbacks.run();
         workers.applier().calls().clearInterrupts();
         loop.watchCalls(new CallWatchdog(self, workers.applier(), callbacks, appendListeners, clock.nanoTime()));
         runners = workers().stream().map(runnerFor).toList();

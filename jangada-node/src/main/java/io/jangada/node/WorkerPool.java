@@ -1,11 +1,18 @@
 package io.jangada.node;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.spi.Clock;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Threads that the nodes of several groups share in one process.
  *
- * <p>There are three kinds of threads, so that slow work does not block urgent work: for the protocol; for logs and
- * state machines; and for snapshots and for reads for followers that lag behind.
+ * <p>There are four kinds of threads, so that slow work does not block urgent work: for the protocol; for logs; for
+ * snapshots and for reads for followers that lag behind; and for state machines and listeners. The pool adds threads of
+ * the last kind while user code blocks them.
  *
  * <p>Thread-safe. Close the pool after its nodes.
  */
@@ -24,7 +32,7 @@ public final class WorkerPool implements AutoCloseable {
      * The number of threads of each kind; at least 1.
      *
      * @param loops the threads for the protocol
-     * @param disks the threads for the logs and the state machines. Each sync blocks one of them.
+     * @param disks the threads for the logs. Each sync blocks one of them. The state machines get as many.
      * @param slow the threads for snapshots and for reads for followers that lag behind
      */
     public record Sizes(int loops, int disks, int slow) {
@@ -39,62 +47,86 @@ public final class WorkerPool implements AutoCloseable {
     enum Kind {
         LOOP,
         DISK,
-        SLOW
+        SLOW,
+        USER
     }
 
-    private final ExecutorService loops;
-    private final ExecutorService disks;
-    private final ExecutorService slow;
+    private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
+    private final List<ExecutorService> fixed = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer;
+    private final GrowingExecutor userCode;
 
-    private WorkerPool(String name, Sizes sizes) {
-        loops = executor(name + "-loop", sizes.loops());
-        disks = executor(name + "-disk", sizes.disks());
-        slow = executor(name + "-slow", sizes.slow());
+    private WorkerPool(String name, int userThreads) {
         timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name + "-timer"));
         timer.setRemoveOnCancelPolicy(true);
+        userCode = new GrowingExecutor(userThreads, named(name + "-user")).watchedBy(timer);
     }
 
     /** Starts a pool whose threads have names that begin with this one. */
     public static WorkerPool start(String name, Sizes sizes) {
-        return new WorkerPool(name, sizes);
+        WorkerPool pool = new WorkerPool(name, sizes.disks());
+        pool.addThreads(Kind.LOOP, name + "-loop", sizes.loops());
+        pool.addThreads(Kind.DISK, name + "-disk", sizes.disks());
+        pool.addThreads(Kind.SLOW, name + "-slow", sizes.slow());
+        pool.executors.put(Kind.USER, pool.userCode);
+        return pool;
     }
 
-    private static ExecutorService executor(String name, int threads) {
-        AtomicInteger number = new AtomicInteger();
+    /**
+     * Starts a pool that runs all workers on an executor. The pool has its own threads only for timers and listeners,
+     * and does not shut the executor down.
+     *
+     * <ul>
+     *   <li>A node has up to five tasks at a time, and four of them can block. With fewer free threads, a slow disk or
+     *       state machine delays heartbeats.
+     *   <li>The executor must run each task that it accepts, and must not interrupt it: an interrupt closes the log.
+     *   <li>If the executor rejects a task or runs it on the calling thread, the pool logs a warning and uses a thread
+     *       of its own.
+     * </ul>
+     */
+    public static WorkerPool on(String name, Executor executor) {
+        requireNonNull(executor, "executor");
+        WorkerPool pool = new WorkerPool(name, 1);
+        Executor guarded = new GuardedExecutor(executor, pool.userCode);
+        for (Kind kind : Kind.values()) {
+            pool.executors.put(kind, guarded);
+        }
+        return pool;
+    }
+
+    private void addThreads(Kind kind, String name, int threads) {
         // Each worker is in the queue at most once, so the number of workers bounds the queue.
-        return new ThreadPoolExecutor(
-                threads,
-                threads,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> new Thread(task, name + "-" + number.incrementAndGet()));
+        ExecutorService executor = Executors.newFixedThreadPool(threads, named(name));
+        fixed.add(executor);
+        executors.put(kind, executor);
+    }
+
+    private static ThreadFactory named(String name) {
+        AtomicInteger number = new AtomicInteger();
+        return task -> new Thread(task, name + "-" + number.incrementAndGet());
     }
 
     WorkerRunner runnerFor(Worker worker, Kind kind, Clock clock) {
-        ExecutorService executor =
-                switch (kind) {
-                    case LOOP -> loops;
-                    case DISK -> disks;
-                    case SLOW -> slow;
-                };
-        return new PooledRunner(worker, executor, clock);
+        return new PooledRunner(worker, requireNonNull(executors.get(kind)), clock);
+    }
+
+    /** Returns the executor for listeners and callbacks. */
+    Executor callbacks() {
+        return userCode;
     }
 
     /** Ends each thread after its current step. */
     @Override
     public void close() {
         timer.shutdownNow();
-        loops.shutdown();
-        disks.shutdown();
-        slow.shutdown();
+        fixed.forEach(ExecutorService::shutdown);
+        userCode.close();
     }
 
     /** Runs the steps of one worker, one at a time. A signal during a step causes another step. */
     private final class PooledRunner implements WorkerRunner {
         private final Worker worker;
-        private final ExecutorService executor;
+        private final Executor executor;
         private final Clock clock;
         private boolean queued;
         private boolean signalled;
@@ -103,7 +135,7 @@ public final class WorkerPool implements AutoCloseable {
         private @Nullable ScheduledFuture<?> alarm;
         private long alarmAtNanos;
 
-        PooledRunner(Worker worker, ExecutorService executor, Clock clock) {
+        PooledRunner(Worker worker, Executor executor, Clock clock) {
             this.worker = worker;
             this.executor = executor;
             this.clock = clock;

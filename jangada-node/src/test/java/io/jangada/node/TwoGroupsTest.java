@@ -168,7 +168,7 @@ class TwoGroupsTest {
             String thread = first.node(group)
                     .read(() -> Thread.currentThread().getName())
                     .get(20, TimeUnit.SECONDS);
-            assertThat(thread).startsWith("process-1-disk-");
+            assertThat(thread).startsWith("process-1-user-");
         }
         CompletableFuture<Boolean> closing = first.node(USERS).read(() -> {
             first.node(USERS).close();
