@@ -5,47 +5,24 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.ClusterId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
-import io.jangada.api.spi.Clock;
-import io.jangada.api.spi.Transport;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.spi.Storage;
 import io.jangada.core.config.Limits;
-import io.jangada.core.config.Options;
-import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
-import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.node.LocalNode;
-import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.storage.LogIdentity;
-import io.jangada.storage.LogOptions;
-import io.jangada.storage.SegmentedLog;
-import io.jangada.storage.SnapshotFiles;
-import io.jangada.storage.SnapshotOptions;
-import io.jangada.storage.disk.Disk;
-import io.jangada.storage.disk.MemoryDisk;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.node.WorkerPool;
 import io.jangada.transport.AddressReader;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.TcpTransport;
-import io.jangada.transport.TransportConfig;
-import io.jangada.transport.TransportLimits;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Builds and starts a node that replicates a state machine.
@@ -66,46 +43,11 @@ import org.slf4j.LoggerFactory;
  * @param <R> the result of a command
  */
 public final class Jangada<R> {
-    private static final Logger LOG = LoggerFactory.getLogger(Jangada.class);
-
-    /** Small segments and buffers, and no thread to prepare segments, because memory is fast. */
-    private static final LogOptions IN_MEMORY = new LogOptions(
-            1 << 20, 64 << 10, 1, LogOptions.DEFAULT.folderIds(), Runnable::run, LogOptions.DEFAULT.reserveBytes());
-
     private final StateMachine<R> stateMachine;
-    /** The address of each member, including this node. */
-    private final Map<NodeId, String> addresses = new HashMap<>();
-
-    private ClusterId cluster = new ClusterId(1);
-    private @Nullable NodeId self;
-    private @Nullable String listen;
-    private Folder folder = new Folder(null, LogOptions.DEFAULT);
-    private Timing timing = Timing.DEFAULT;
-    private Limits limits = Limits.DEFAULT;
-    private Snapshots snapshots =
-            new Snapshots(SnapshotPolicy.DEFAULT, SnapshotLimits.DEFAULT, SnapshotOptions.DEFAULT);
-    private Duration requestTimeout = Duration.ofSeconds(5);
-    private Options options = Options.DEFAULT;
-    private @Nullable Membership membership;
-    private AddressReader addressReader = AddressReader.HOST_AND_PORT;
-    private Exclusion exclusion = new Exclusion(reason -> {}, false);
-    private Network network = new Network(null, null);
-
-    private record Snapshots(SnapshotPolicy policy, SnapshotLimits limits, SnapshotOptions files) {}
-
-    /** The network in this JVM, or null for TCP, which uses TLS unless it is null. */
-    private record Network(
-            @Nullable LocalNetwork local, @Nullable PeerTls tls) {}
-
-    /** The actions of this node if the other members exclude it. */
-    private record Exclusion(Consumer<String> whenDisowned, boolean stopsWhenRemoved) {}
-
-    private record Folder(@Nullable DiskSource disk, LogOptions options) {}
-
-    /** Opens the disk for the log and the snapshots. */
-    private interface DiskSource {
-        Disk open() throws IOException;
-    }
+    private final NodeSettings settings = new NodeSettings();
+    private final Endpoint endpoint = new Endpoint();
+    private final StoreSettings stores = new StoreSettings();
+    private @Nullable Executor executor;
 
     private Jangada(StateMachine<R> stateMachine) {
         this.stateMachine = requireNonNull(stateMachine, "stateMachine");
@@ -121,7 +63,7 @@ public final class Jangada<R> {
      * folders of other clusters.
      */
     public Jangada<R> cluster(ClusterId id) {
-        cluster = requireNonNull(id, "id");
+        endpoint.cluster = requireNonNull(id, "id");
         return this;
     }
 
@@ -133,8 +75,8 @@ public final class Jangada<R> {
      *     {@link #listen} sets another one
      */
     public Jangada<R> self(NodeId id, String address) {
-        name(id, address);
-        self = id;
+        settings.name(id, address);
+        endpoint.identify(id, address);
         return this;
     }
 
@@ -143,7 +85,7 @@ public final class Jangada<R> {
      * all addresses of the machine.
      */
     public Jangada<R> listen(String address) {
-        listen = checked(address);
+        endpoint.listen = Endpoint.checked(address);
         return this;
     }
 
@@ -155,21 +97,12 @@ public final class Jangada<R> {
      * {@link RaftNode#changeMembership}.
      */
     public Jangada<R> peer(NodeId id, String address) {
-        name(id, address);
-        if (parse(address).getPort() == 0) {
+        settings.name(id, address);
+        if (Endpoint.parse(address).getPort() == 0) {
             throw new IllegalArgumentException("Cannot connect to port 0 of \"" + address
                     + "\". Write the port on which node " + id + " listens, as in 10.0.0.1:7000");
         }
         return this;
-    }
-
-    private void name(NodeId id, String address) {
-        if (requireNonNull(id, "id").isNone()) {
-            throw new IllegalArgumentException("id is NodeId.NONE. Use an identity such as NodeId.of(1)");
-        }
-        if (addresses.putIfAbsent(id, checked(address)) != null) {
-            throw new IllegalArgumentException("Node " + id + " is named twice. Call self or peer once for each node");
-        }
     }
 
     /**
@@ -177,7 +110,7 @@ public final class Jangada<R> {
      * {@link #peer}. After that, the data folder names the group, and this setting has no effect.
      */
     public Jangada<R> join() {
-        membership = Membership.NONE;
+        settings.membership = Membership.NONE;
         return this;
     }
 
@@ -186,7 +119,7 @@ public final class Jangada<R> {
      * {@link #self} and {@link #peer} to set more than their addresses. {@link Membership#NONE} equals {@link #join}.
      */
     public Jangada<R> membership(Membership initial) {
-        membership = requireNonNull(initial, "initial");
+        settings.membership = requireNonNull(initial, "initial");
         return this;
     }
 
@@ -196,7 +129,7 @@ public final class Jangada<R> {
      */
     public Jangada<R> addressReader(Function<String, @Nullable String> reader) {
         requireNonNull(reader, "reader");
-        addressReader = text -> {
+        endpoint.addressReader = text -> {
             String address = reader.apply(text);
             return address == null ? null : AddressReader.HOST_AND_PORT.read(address);
         };
@@ -211,7 +144,7 @@ public final class Jangada<R> {
      * @param action gets the reason. It is called on a thread of the transport, possibly often
      */
     public Jangada<R> whenDisowned(Consumer<String> action) {
-        exclusion = new Exclusion(requireNonNull(action, "action"), exclusion.stopsWhenRemoved());
+        endpoint.whenDisowned = requireNonNull(action, "action");
         return this;
     }
 
@@ -220,7 +153,7 @@ public final class Jangada<R> {
      * requests until the program closes it.
      */
     public Jangada<R> stopWhenRemoved(boolean value) {
-        exclusion = new Exclusion(exclusion.whenDisowned(), value);
+        settings.stopsWhenRemoved = value;
         return this;
     }
 
@@ -229,8 +162,7 @@ public final class Jangada<R> {
      * share a folder. Required, unless {@link #inMemory} is called.
      */
     public Jangada<R> directory(Path path) {
-        requireNonNull(path, "path");
-        folder = new Folder(() -> RealDisk.open(path), folder.options());
+        stores.useFolder(requireNonNull(path, "path"));
         return this;
     }
 
@@ -240,7 +172,7 @@ public final class Jangada<R> {
      * one.
      */
     public Jangada<R> inMemory() {
-        folder = new Folder(MemoryDisk::new, IN_MEMORY);
+        stores.useMemory();
         return this;
     }
 
@@ -249,7 +181,7 @@ public final class Jangada<R> {
      * and its addresses have no meaning.
      */
     public Jangada<R> network(LocalNetwork value) {
-        network = new Network(requireNonNull(value, "value"), network.tls());
+        endpoint.use(requireNonNull(value, "value"));
         return this;
     }
 
@@ -262,7 +194,7 @@ public final class Jangada<R> {
      * }</pre>
      */
     public Jangada<R> tls(PeerTls value) {
-        network = new Network(network.local(), requireNonNull(value, "value"));
+        endpoint.tls = requireNonNull(value, "value");
         return this;
     }
 
@@ -273,19 +205,19 @@ public final class Jangada<R> {
      * snapshot.
      */
     public Jangada<R> diskReserve(long bytes) {
-        folder = new Folder(folder.disk(), folder.options().withReserveBytes(bytes));
+        stores.logOptions = stores.logOptions.withReserveBytes(bytes);
         return this;
     }
 
     /** Sets the heartbeat interval and the election timeouts, the same on all nodes. */
     public Jangada<R> timing(Timing value) {
-        timing = requireNonNull(value, "value");
+        settings.timing = requireNonNull(value, "value");
         return this;
     }
 
     /** Sets the limits for memory and messages. The sizes of commands and messages must be the same on all nodes. */
     public Jangada<R> limits(Limits value) {
-        limits = requireNonNull(value, "value");
+        settings.limits = requireNonNull(value, "value");
         return this;
     }
 
@@ -295,7 +227,7 @@ public final class Jangada<R> {
         if (value.isNegative() || value.isZero()) {
             throw new IllegalArgumentException("The request timeout is " + value + "; it must be positive");
         }
-        requestTimeout = value;
+        settings.requestTimeout = value;
         return this;
     }
 
@@ -304,7 +236,7 @@ public final class Jangada<R> {
      * rejects them with a {@link io.jangada.api.error.NotLeaderException}, which names the leader.
      */
     public Jangada<R> forwardProposals(boolean value) {
-        options = options.withForwarding(value);
+        settings.options = settings.options.withForwarding(value);
         return this;
     }
 
@@ -313,19 +245,19 @@ public final class Jangada<R> {
      * false. The same on all nodes.
      */
     public Jangada<R> leaseReads(boolean value) {
-        options = options.withLeaseReads(value);
+        settings.options = settings.options.withLeaseReads(value);
         return this;
     }
 
     /** Sets when this node takes snapshots, if its state machine supports them. */
     public Jangada<R> snapshots(SnapshotPolicy policy) {
-        snapshots = new Snapshots(requireNonNull(policy, "policy"), snapshots.limits(), snapshots.files());
+        settings.snapshotPolicy = requireNonNull(policy, "policy");
         return this;
     }
 
     /** Sets how many entries the log keeps after a snapshot, and how fast snapshots are sent to other nodes. */
     public Jangada<R> snapshotLimits(SnapshotLimits value) {
-        snapshots = new Snapshots(snapshots.policy(), requireNonNull(value, "value"), snapshots.files());
+        settings.snapshotLimits = requireNonNull(value, "value");
         return this;
     }
 
@@ -334,8 +266,37 @@ public final class Jangada<R> {
      * are sent or restored.
      */
     public Jangada<R> retainedSnapshots(int number) {
-        snapshots = new Snapshots(
-                snapshots.policy(), snapshots.limits(), snapshots.files().withRetained(number));
+        stores.snapshotOptions = stores.snapshotOptions.withRetained(number);
+        return this;
+    }
+
+    /**
+     * Replaces the log in the data folder by a custom store, which must implement {@link Storage#incarnation}. Together
+     * with {@link #snapshotStore}, the node needs no {@link #directory}.
+     */
+    public Jangada<R> logStore(StoreFactory<? extends Storage> factory) {
+        stores.customLog = requireNonNull(factory, "factory");
+        return this;
+    }
+
+    /** Replaces the snapshots in the data folder by a custom store, which decides how many it retains. */
+    public Jangada<R> snapshotStore(StoreFactory<? extends SnapshotStore> factory) {
+        stores.customSnapshots = requireNonNull(factory, "factory");
+        return this;
+    }
+
+    /** Replaces TCP by a custom transport. It cannot be combined with {@link #tls}. */
+    public Jangada<R> transport(TransportFactory factory) {
+        endpoint.use(requireNonNull(factory, "factory"));
+        return this;
+    }
+
+    /**
+     * Runs the protocol, the log, the state machine and the snapshots on an executor instead of five threads of the
+     * node. {@link WorkerPool#on} lists the requirements. Shut the executor down after the node is closed.
+     */
+    public Jangada<R> executor(Executor value) {
+        executor = requireNonNull(value, "value");
         return this;
     }
 
@@ -347,126 +308,6 @@ public final class Jangada<R> {
      * @throws IllegalStateException if a required setting is missing
      */
     public RaftNode<R> start() throws IOException {
-        if (self == null) {
-            throw new IllegalStateException(
-                    "The identity of this node is missing. Set it with self(id, \"host:port\")");
-        }
-        DiskSource disk = folder.disk();
-        if (disk == null) {
-            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
-        }
-        SegmentedLog log = SegmentedLog.open(disk.open(), new LogIdentity(cluster, self), folder.options());
-        try {
-            SnapshotFiles files = SnapshotFiles.open(log, snapshots.files(), stateMachine.lastApplied());
-            try {
-                return start(self, log, files);
-            } catch (Throwable e) {
-                closeAfter(e, files);
-                throw e;
-            }
-        } catch (Throwable e) {
-            closeAfter(e, log);
-            throw e;
-        }
-    }
-
-    private RaftNode<R> start(NodeId id, SegmentedLog log, SnapshotFiles files) throws IOException {
-        NodeConfig config = nodeConfig(id, log.incarnation());
-        LocalNetwork local = network.local();
-        Transport transport = local == null
-                ? TcpTransport.start(transportConfig(id, log.incarnation()), network.tls())
-                : local.connect(id, log.incarnation());
-        try {
-            LocalNode.Ports ports = new LocalNode.Ports(log, files, transport, Clock.SYSTEM);
-            LocalNode<R> node = LocalNode.assemble(config, ports, stateMachine, new SecureRandom().nextLong());
-            try {
-                warnIfMembersDiffer(node.status().raft().membership());
-                MemberAddresses reached = new MemberAddresses(addressReader, Set.copyOf(addresses.keySet()));
-                RunningNode<R> running = new RunningNode<>(node, reached, transport, files, log);
-                if (exclusion.stopsWhenRemoved()) {
-                    running.closeWhenRemoved();
-                }
-                node.start();
-                return running;
-            } catch (Throwable e) {
-                // Some of its threads may run already.
-                closeAfter(e, node);
-                throw e;
-            }
-        } catch (Throwable e) {
-            closeAfter(e, transport);
-            throw e;
-        }
-    }
-
-    private void warnIfMembersDiffer(MembershipAt inFolder) {
-        Set<NodeId> known = new TreeSet<>(inFolder.membership().members());
-        if (membership == null && inFolder.index() > 0 && !known.equals(addresses.keySet())) {
-            LOG.warn(
-                    "The data folder has the members {}, but self() and peer() name {}. The node uses the members of"
-                            + " the folder. Call changeMembership to change them",
-                    known,
-                    new TreeSet<>(addresses.keySet()));
-        }
-    }
-
-    private TransportConfig transportConfig(NodeId id, long incarnation) {
-        Map<NodeId, InetSocketAddress> peers = new HashMap<>();
-        addresses.forEach((node, address) -> peers.put(node, parse(address)));
-        InetSocketAddress reached = parse(addresses.getOrDefault(id, ""));
-        TransportConfig config = TransportConfig.of(cluster, id, listen == null ? reached : parse(listen), peers)
-                .withLimits(TransportLimits.fitting(limits, snapshots.limits()))
-                .withAddresses(addressReader)
-                .withWhenDisowned(exclusion.whenDisowned())
-                .withIncarnation(incarnation);
-        return listen == null ? config : config.withAdvertised(reached);
-    }
-
-    private NodeConfig nodeConfig(NodeId id, long incarnation) {
-        Membership initial = membership == null ? Membership.ofVoters(members()) : membership;
-        RaftConfig raft =
-                new RaftConfig(id, initial, timing, limits, snapshots.limits(), options.withIncarnation(incarnation));
-        return NodeConfig.of(raft).withRequestTimeout(requestTimeout).withSnapshots(snapshots.policy());
-    }
-
-    /**
-     * Returns the members with their addresses. A wildcard address such as 0.0.0.0 is left out, because no other
-     * machine can connect to it.
-     */
-    private Map<NodeId, MemberInfo> members() {
-        Map<NodeId, MemberInfo> infos = new HashMap<>();
-        addresses.forEach((node, address) -> infos.put(
-                node, address.matches("(0\\.0\\.0\\.0|\\[::]):.*") ? MemberInfo.UNKNOWN : MemberInfo.at(address)));
-        return infos;
-    }
-
-    private static String checked(String address) {
-        parse(requireNonNull(address, "address"));
-        return address;
-    }
-
-    private static void closeAfter(Throwable cause, AutoCloseable opened) {
-        try {
-            opened.close();
-        } catch (Throwable e) {
-            cause.addSuppressed(e);
-        }
-    }
-
-    private static InetSocketAddress parse(String address) {
-        int colon = address.lastIndexOf(':');
-        String port = address.substring(colon + 1);
-        // Rejects slashes because users often write a URL.
-        if (colon < 1
-                || !address.matches("[\\x21-\\x7e&&[^/]]+")
-                || !port.matches("[0-9]{1,5}")
-                || Integer.parseInt(port) > 65_535) {
-            throw new IllegalArgumentException(
-                    "\"" + address + "\" is not an address. Write host:port, as in 10.0.0.1:7000");
-        }
-        String host = address.substring(0, colon);
-        boolean bracketed = host.startsWith("[") && host.endsWith("]");
-        return InetSocketAddress.createUnresolved(
-                bracketed ? host.substring(1, host.length() - 1) : host, Integer.parseInt(port));
+        return NodeStart.run(stateMachine, settings, stores, new OwnSite(endpoint, executor));
     }
 }

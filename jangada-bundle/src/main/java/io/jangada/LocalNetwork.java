@@ -54,6 +54,11 @@ public final class LocalNetwork {
         }
 
         @Override
+        public void unregister(GroupId group) {
+            receivers.remove(group);
+        }
+
+        @Override
         public void send(GroupId group, Message message) {
             Connection peer = connections.get(message.to());
             MessageReceiver receiver = peer == null ? null : peer.receivers.get(group);

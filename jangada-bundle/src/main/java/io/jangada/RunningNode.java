@@ -7,8 +7,6 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
-import io.jangada.api.spi.Storage;
-import io.jangada.api.spi.Transport;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.SnapshotMeta;
@@ -24,23 +22,24 @@ import java.util.concurrent.CompletableFuture;
 final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R> {
     private final LocalNode<R> node;
     private final MemberAddresses addresses;
-    private final Transport transport;
     private final SnapshotStore snapshots;
-    private final Storage storage;
-    private boolean portsClosed;
+    /** The transport and the threads. */
+    private final Resources services;
+
+    private final Resources files;
 
     RunningNode(
             LocalNode<R> node,
             MemberAddresses addresses,
-            Transport transport,
             SnapshotStore snapshots,
-            Storage storage) {
+            Resources services,
+            Resources files) {
         super(node);
         this.node = node;
         this.addresses = addresses;
-        this.transport = transport;
         this.snapshots = snapshots;
-        this.storage = storage;
+        this.services = services;
+        this.files = files;
     }
 
     @Override
@@ -77,26 +76,14 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     @Override
     public void close() {
         super.close();
-        closePorts();
-    }
-
-    /** Closes the ports once, because both the program and {@link #closeWhenRemoved} may close the node. */
-    private synchronized void closePorts() {
-        if (portsClosed) {
-            return;
+        Resources all = new Resources();
+        // If a thread still waits for a hanging disk, the folder stays locked, so that no other node writes to it.
+        if (!node.usesPorts()) {
+            all.add(files);
         }
-        portsClosed = true;
-        transport.close();
-        if (node.usesPorts()) {
-            // A thread still waits for a hanging disk. The folder stays locked, so that no other node writes to it.
-            return;
-        }
+        all.add(services);
         try {
-            try {
-                snapshots.close();
-            } finally {
-                storage.close();
-            }
+            all.close();
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot close the data folder. The next start verifies it", e);
         }

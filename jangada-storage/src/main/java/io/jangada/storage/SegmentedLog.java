@@ -114,6 +114,7 @@ public final class SegmentedLog implements Storage {
      * Returns the incarnation: the random number of this folder, never 0. If a node returns with another incarnation,
      * it has lost its votes and acknowledged entries.
      */
+    @Override
     public long incarnation() {
         return folder.incarnation();
     }

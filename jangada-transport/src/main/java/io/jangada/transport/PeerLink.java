@@ -86,6 +86,11 @@ final class PeerLink implements Dialer.Events {
         });
     }
 
+    /** Releases a receiver that is no longer registered. */
+    void forget(MessageReceiver receiver) {
+        dialer.execute(() -> informed.remove(receiver));
+    }
+
     /** Reports a connection to a receiver once, even if it is registered while the connection becomes ready. */
     private void inform(MessageReceiver receiver, OutgoingConnection connection) {
         if (informed.add(receiver)) {

@@ -1,12 +1,12 @@
 package io.jangada.transport;
 
-import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.model.NodeId;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,11 +65,11 @@ final class Peers {
         return peer == null ? null : peer.link;
     }
 
-    void reportTo(MessageReceiver receiver) {
+    void forEachLink(Consumer<PeerLink> action) {
         for (Peer peer : peers.values()) {
             PeerLink link = peer.link;
             if (link != null) {
-                link.reportTo(receiver);
+                action.accept(link);
             }
         }
     }

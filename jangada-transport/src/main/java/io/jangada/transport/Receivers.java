@@ -8,6 +8,7 @@ import io.jangada.transport.wire.Frame;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,12 @@ final class Receivers {
         if (byGroup.putIfAbsent(group, receiver) != null) {
             throw new IllegalStateException("group " + group + " already has a receiver");
         }
+    }
+
+    /** Removes the receiver of a group and returns it. */
+    @Nullable
+    MessageReceiver unregister(GroupId group) {
+        return byGroup.remove(group);
     }
 
     void deliver(Frame frame) {

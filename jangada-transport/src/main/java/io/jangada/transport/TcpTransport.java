@@ -119,8 +119,17 @@ public final class TcpTransport implements Transport {
             if (context.directory().identities().known().containsKey(group)) {
                 incoming.closeEarly();
             }
-            peers.reportTo(receiver);
+            peers.forEachLink(link -> link.reportTo(receiver));
         }
+    }
+
+    @Override
+    public void unregister(GroupId group) {
+        MessageReceiver receiver = context.receivers().unregister(group);
+        if (receiver != null && !closed.get()) {
+            peers.forEachLink(link -> link.forget(receiver));
+        }
+        members(group, Membership.NONE);
     }
 
     @Override

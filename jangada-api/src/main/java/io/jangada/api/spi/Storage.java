@@ -22,6 +22,16 @@ public interface Storage extends AutoCloseable {
     LogState recovered();
 
     /**
+     * Returns the incarnation: a random number other than 0 that is stored durably when the log is created. If a member
+     * returns with another incarnation, it has lost its votes and entries, and its group rejects it.
+     *
+     * <p>The default, 0, means that the storage has none. The builder {@code Jangada} rejects such a storage.
+     */
+    default long incarnation() {
+        return 0;
+    }
+
+    /**
      * Appends a batch. It is durable only after the next {@link #sync}.
      *
      * <p>If the batch has a base, {@link #read} no longer returns the entries up to the base. Their disk space is freed

@@ -17,6 +17,12 @@ public interface Transport extends AutoCloseable {
     void register(GroupId group, MessageReceiver receiver);
 
     /**
+     * Removes the receiver and the membership of a group, which can then be registered again. Only a transport that
+     * several groups share needs this method; the default has no effect.
+     */
+    default void unregister(GroupId group) {}
+
+    /**
      * Sends a message to the node that it names. Returns at once, and throws no exception if the peer cannot be
      * reached.
      */

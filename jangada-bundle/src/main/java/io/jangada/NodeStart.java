@@ -1,0 +1,46 @@
+package io.jangada;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.spi.Clock;
+import io.jangada.node.LocalNode;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Set;
+
+/** Opens the parts of a node and starts it. If a step fails, everything that was opened is closed. */
+final class NodeStart {
+    private NodeStart() {}
+
+    static <R> RunningNode<R> run(StateMachine<R> stateMachine, NodeSettings settings, StoreSettings stores, Site site)
+            throws IOException {
+        StoreOwner owner = site.owner();
+        Resources files = new Resources();
+        Resources services = new Resources();
+        Resources onFailure = new Resources();
+        onFailure.add(files);
+        onFailure.add(services);
+        try {
+            StoreSettings.Stores opened = stores.open(owner, stateMachine::lastApplied, files);
+            Site.Connection connection = site.connect(settings, opened.log());
+            services.add(connection.transport()::close);
+            LocalNode<R> node = LocalNode.assemble(
+                    settings.nodeConfig(owner, connection.incarnation()),
+                    new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), Clock.SYSTEM),
+                    stateMachine,
+                    new SecureRandom().nextLong());
+            onFailure.add(node::close);
+            settings.warnIfMembersDiffer(node.status().raft().membership());
+            MemberAddresses reached =
+                    new MemberAddresses(site.addressReader(), Set.copyOf(settings.addresses.keySet()));
+            RunningNode<R> running = new RunningNode<>(node, reached, opened.snapshots(), services, files);
+            if (settings.stopsWhenRemoved) {
+                running.closeWhenRemoved();
+            }
+            site.start(node, services);
+            return running;
+        } catch (Throwable e) {
+            onFailure.closeAfter(e);
+            throw e;
+        }
+    }
+}

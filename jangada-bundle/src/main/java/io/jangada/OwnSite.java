@@ -1,0 +1,43 @@
+package io.jangada;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.Storage;
+import io.jangada.node.LocalNode;
+import io.jangada.node.WorkerPool;
+import io.jangada.transport.AddressReader;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The site of a node that has its own transport.
+ *
+ * @param executor runs the workers; null for a thread for each worker
+ */
+record OwnSite(Endpoint endpoint, @Nullable Executor executor) implements Site {
+    @Override
+    public StoreOwner owner() {
+        return new StoreOwner(endpoint.cluster, endpoint.self(), GroupId.FIRST);
+    }
+
+    @Override
+    public AddressReader addressReader() {
+        return endpoint.addressReader;
+    }
+
+    @Override
+    public Connection connect(NodeSettings settings, Storage log) throws IOException {
+        return new Connection(endpoint.open(settings, log.incarnation()), log.incarnation());
+    }
+
+    @Override
+    public void start(LocalNode<?> node, Resources opened) {
+        if (executor == null) {
+            node.start();
+        } else {
+            WorkerPool pool = WorkerPool.on("jangada-" + endpoint.self(), executor);
+            opened.add(pool::close);
+            node.start(pool);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.jangada;
+
+import io.jangada.api.spi.Storage;
+import io.jangada.api.spi.Transport;
+import io.jangada.node.LocalNode;
+import io.jangada.transport.AddressReader;
+import java.io.IOException;
+
+/** Provides the identity, the connections and the threads of a node. */
+interface Site {
+    /** The transport of a node, and the incarnation that it reports to the peers. */
+    record Connection(Transport transport, long incarnation) {}
+
+    StoreOwner owner();
+
+    AddressReader addressReader();
+
+    /** Connects the node that has this log. The node closes the transport. */
+    Connection connect(NodeSettings settings, Storage log) throws IOException;
+
+    /** Starts the workers of the node. {@code opened} is closed after they have stopped. */
+    void start(LocalNode<?> node, Resources opened);
+}

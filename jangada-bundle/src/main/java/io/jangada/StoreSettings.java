@@ -1,0 +1,95 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.spi.Storage;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.disk.RealDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The settings for the log and the snapshots of a node. */
+final class StoreSettings {
+    /** Small segments and buffers, and no thread to prepare segments, because memory is fast. */
+    private static final LogOptions IN_MEMORY = new LogOptions(
+            1 << 20, 64 << 10, 1, LogOptions.DEFAULT.folderIds(), Runnable::run, LogOptions.DEFAULT.reserveBytes());
+
+    LogOptions logOptions = LogOptions.DEFAULT;
+    SnapshotOptions snapshotOptions = SnapshotOptions.DEFAULT;
+
+    @Nullable
+    StoreFactory<? extends Storage> customLog;
+
+    @Nullable
+    StoreFactory<? extends SnapshotStore> customSnapshots;
+
+    private @Nullable StoreFactory<Disk> disk;
+
+    record Stores(Storage log, SnapshotStore snapshots) {}
+
+    void useFolder(Path path) {
+        disk = owner -> RealDisk.open(path);
+    }
+
+    void useMemory() {
+        disk = owner -> new MemoryDisk();
+        logOptions = IN_MEMORY;
+    }
+
+    /**
+     * Opens the stores and adds them to {@code opened}.
+     *
+     * @param lastApplied returns the last entry whose effects the state machine has
+     */
+    Stores open(StoreOwner owner, LongSupplier lastApplied, Resources opened) throws IOException {
+        if (customSnapshots != null) {
+            Storage log = customLog == null ? openFolder(owner, opened) : openCustom(customLog, owner, opened);
+            SnapshotStore snapshots =
+                    requireNonNull(customSnapshots.open(owner), "The factory of snapshotStore() returned null");
+            opened.add(snapshots::close);
+            return new Stores(log, snapshots);
+        }
+        // With a custom log, the log in the folder stays empty. It provides the lock and the identity of the folder.
+        SegmentedLog inFolder = openFolder(owner, opened);
+        Storage log = customLog == null ? inFolder : openCustom(customLog, owner, opened);
+        SnapshotStore snapshots = SnapshotFiles.open(inFolder, snapshotOptions, lastApplied.getAsLong());
+        opened.add(snapshots::close);
+        return new Stores(log, snapshots);
+    }
+
+    private SegmentedLog openFolder(StoreOwner owner, Resources opened) throws IOException {
+        if (disk == null) {
+            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
+        }
+        Disk folder = disk.open(owner);
+        SegmentedLog log = SegmentedLog.open(folder, new LogIdentity(owner.cluster(), owner.node()), logOptions);
+        opened.add(log::close);
+        if (customLog != null && log.recovered().hardState().term() > 0) {
+            throw new IOException("Cannot use logStore() with " + folder.location() + ": the node would lose the log in"
+                    + " this folder. To change the store, replace the member by a new one with an empty folder");
+        }
+        return log;
+    }
+
+    private static Storage openCustom(StoreFactory<? extends Storage> factory, StoreOwner owner, Resources opened)
+            throws IOException {
+        Storage log = requireNonNull(factory.open(owner), "The factory of logStore() returned null");
+        opened.add(log::close);
+        if (log.incarnation() == 0) {
+            throw new IllegalStateException(
+                    "Cannot use the log store " + log.getClass().getName()
+                            + ": its incarnation is 0, so the group could not detect the loss of its data. Store a"
+                            + " random number with each new log, and return it from incarnation()");
+        }
+        return log;
+    }
+}
