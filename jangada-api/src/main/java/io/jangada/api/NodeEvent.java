@@ -44,7 +44,11 @@ public interface NodeEvent {
     /** Another membership is in force. It may not be committed yet. */
     record MembershipChanged(MembershipAt membership, MembershipAt previous) implements NodeEvent {}
 
-    /** The node was removed from its group. It rejects all requests. */
+    /**
+     * The node was removed from its group. It rejects all requests.
+     *
+     * @param membership the latest membership in its log. It still contains the node if that was absent at its removal
+     */
     record Removed(MembershipAt membership) implements NodeEvent {}
 
     /** An event about the contact of a leader with another member. Only the leader reports these events. */

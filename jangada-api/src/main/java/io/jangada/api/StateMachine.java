@@ -1,5 +1,6 @@
 package io.jangada.api;
 
+import io.jangada.core.model.Membership;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -82,6 +83,33 @@ public interface StateMachine<R> {
      * @param command the proposed bytes. The array is shared: do not modify it
      */
     R apply(long index, long term, byte[] command);
+
+    /**
+     * Applies a committed entry with a membership. All nodes make this call between the same commands, so it may change
+     * the state. As with commands, there is no call for the entries in a restored snapshot.
+     *
+     * <p>A change of the voters has two entries, of which the first is {@linkplain Membership#isJoint joint}. Leaders
+     * also write entries that only add the incarnations of members. The initial membership has no entry.
+     */
+    default void membershipApplied(long index, long term, Membership membership) {}
+
+    /**
+     * Returns the time of the earliest timer in the state, in milliseconds since 1970, or {@link Timers#NEVER}. When
+     * the clock of the leader reaches it, the leader writes its time to the log, for {@link #timeReached}.
+     *
+     * <p>Called after each batch, so it must be fast. {@link Timers} implements it.
+     */
+    default long nextTimerMillis() {
+        return Timers.NEVER;
+    }
+
+    /**
+     * Runs and removes the timers that are due at this time. All nodes make this call between the same commands and
+     * with the same time, so it may change the state. It is possible that no timer is due.
+     *
+     * @param epochMillis the clock of a leader, in milliseconds since 1970. It can be less than in the previous call
+     */
+    default void timeReached(long index, long term, long epochMillis) {}
 
     /**
      * Called after a batch of calls to {@link #apply}: all entries up to {@code index} have been applied. The node

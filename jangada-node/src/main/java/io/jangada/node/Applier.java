@@ -1,14 +1,12 @@
 package io.jangada.node;
 
 import io.jangada.api.StateMachine;
+import io.jangada.api.Timers;
 import io.jangada.api.error.RaftException;
-import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Entry;
-import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only caller of the state machine. Applies committed entries in order, restores snapshots, and runs queries.
+ * The worker of the state machine. Applies committed entries in order, restores snapshots, and runs queries.
  *
  * <p>Entries are applied in batches. After each batch, {@link WaitingRequests} delivers the results and runs the reads,
  * and {@link SnapshotTrigger} may take a snapshot.
@@ -28,7 +26,7 @@ final class Applier<R> implements Worker {
     private static final int BATCH_ENTRIES = 1024;
     private static final int READ_BYTES = 1 << 20;
 
-    private final StateMachine<R> stateMachine;
+    private final MachineCalls<R> machine;
     private final LocalNode.Ports ports;
     private final Inbox<R> inbox;
     private final SnapshotTrigger trigger;
@@ -46,10 +44,8 @@ final class Applier<R> implements Worker {
     /** The last entry whose effects are visible: its batch is complete. */
     private volatile long appliedIndex;
 
+    private volatile long nextTimerMillis = Timers.NEVER;
     private @Nullable Failure failure;
-    /** Describes the command on which the state machine failed; null if there is none. */
-    private @Nullable String failedCommand;
-
     Applier(
             StateMachine<R> stateMachine,
             LocalNode.Ports ports,
@@ -57,11 +53,11 @@ final class Applier<R> implements Worker {
             SnapshotTrigger trigger,
             Recovery recovery,
             Meters meters) {
-        this.stateMachine = stateMachine;
         this.ports = ports;
         this.inbox = inbox;
         this.trigger = trigger;
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
+        this.machine = new MachineCalls<>(stateMachine, calls, requests);
         this.timer = new ApplyTimer(meters);
         this.lastIndex = recovery.stateMachineIndex();
         this.appliedIndex = recovery.stateMachineIndex();
@@ -77,6 +73,14 @@ final class Applier<R> implements Worker {
     /** Returns the index of the last entry whose effects a read can see. Thread-safe. */
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /**
+     * Returns the time of the earliest timer after the latest batch. A leader applies the first entry of its term, so
+     * the result includes its restored timers. Thread-safe.
+     */
+    long nextTimerMillis() {
+        return nextTimerMillis;
     }
 
     /** Returns the size of the entries that are queued in memory. Thread-safe. */
@@ -169,7 +173,7 @@ final class Applier<R> implements Worker {
         } catch (UserCalls.AbandonedException e) {
             failAll(RequestErrors::closed);
         } catch (Throwable e) {
-            String what = failedCommand == null ? "entry " + (lastIndex + 1) + " could not be applied" : failedCommand;
+            String what = machine.failedCall().orElse("entry " + (lastIndex + 1) + " could not be applied");
             failure = new Failure(what, e);
             inbox.failed(what, e);
             failAll(failure::toException);
@@ -185,7 +189,7 @@ final class Applier<R> implements Worker {
             apply(entry);
         }
         applyFromDisk(commit.toIndex());
-        requests.failReplaced(lastIndex);
+        failReplaced();
     }
 
     /**
@@ -230,42 +234,28 @@ final class Applier<R> implements Worker {
         if (lastIndex == appliedIndex) {
             timer.batchStarts();
         }
-        if (entry.type() == EntryType.COMMAND) {
-            requests.applied(entry, applyCommand(entry));
-        }
+        machine.apply(entry);
         lastIndex = entry.index();
         lastTerm = entry.term();
         trigger.applied(entry);
-        requests.failReplaced(lastIndex);
+        failReplaced();
         if (lastIndex - appliedIndex >= BATCH_ENTRIES || requests.isDeliveryDue()) {
             endBatch();
         }
     }
 
-    private R applyCommand(Entry entry) {
-        calls.begin("StateMachine.apply");
-        try {
-            return stateMachine.apply(entry.index(), entry.term(), entry.payload());
-        } catch (Throwable e) {
-            failedCommand = "the state machine threw an exception on the command at index " + entry.index() + " (term "
-                    + entry.term() + ", " + entry.payload().length + " bytes). The command is committed, so every node"
-                    + " applies it, and again at each start. Change the state machine so that it returns a result for"
-                    + " this command, the same on all nodes, and restart all nodes with it";
-            throw e;
-        } finally {
-            calls.end();
+    /** Fails the commands whose index has been applied without a result for them. */
+    private void failReplaced() {
+        if (!machine.holdsCommands()) {
+            requests.failReplaced(lastIndex);
         }
     }
 
     /** Makes the effects of the applied entries visible. */
     private void endBatch() {
         if (lastIndex > appliedIndex) {
-            calls.begin("StateMachine.batchApplied");
-            try {
-                stateMachine.batchApplied(lastIndex, lastTerm);
-            } finally {
-                calls.end();
-            }
+            publishTimer(machine.endBatch(lastIndex, lastTerm));
+            failReplaced();
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);
             appliedIndex = lastIndex;
         }
@@ -279,6 +269,16 @@ final class Applier<R> implements Worker {
         }
     }
 
+    private void publishTimer(long epochMillis) {
+        long previous = nextTimerMillis;
+        if (epochMillis != previous) {
+            nextTimerMillis = epochMillis;
+            if (epochMillis < previous) {
+                inbox.wake();
+            }
+        }
+    }
+
     private void restore(SnapshotMeta snapshot) throws IOException {
         if (snapshot.index() <= lastIndex) {
             trigger.restored(snapshot);
@@ -287,7 +287,7 @@ final class Applier<R> implements Worker {
         endBatch();
         long startNanos = ports.clock().nanoTime();
         try {
-            restoreStateMachine(snapshot);
+            machine.restore(snapshot, ports.snapshots());
         } catch (IOException e) {
             restoreNewer(snapshot, e);
             return;
@@ -297,23 +297,6 @@ final class Applier<R> implements Worker {
         appliedIndex = lastIndex;
         trigger.restored(snapshot);
         requests.failReplaced(lastIndex);
-    }
-
-    private void restoreStateMachine(SnapshotMeta snapshot) throws IOException {
-        calls.begin(UserCalls.RESTORE);
-        try {
-            if (snapshot.inFiles()) {
-                try (SnapshotStore.HeldFiles state = ports.snapshots().openFiles(snapshot)) {
-                    stateMachine.restoreFiles(snapshot.index(), snapshot.term(), state.files());
-                }
-            } else {
-                try (InputStream state = ports.snapshots().open(snapshot)) {
-                    stateMachine.restore(snapshot.index(), snapshot.term(), state);
-                }
-            }
-        } finally {
-            calls.end();
-        }
     }
 
     /**

@@ -54,8 +54,12 @@ final class EffectExecutor<R> {
         return requests;
     }
 
-    /** Sends a message again that may have been lost. The protocol tolerates duplicates. */
-    void repeat(Message message) {
+    Applier<R> applier() {
+        return workers.applier();
+    }
+
+    /** Sends a message that is no effect of the current step. The protocol tolerates duplicates. */
+    void send(Message message) {
         transport.send(group, message);
     }
 

@@ -116,6 +116,11 @@ final class Inbox<R> {
         return offer(operations, operation);
     }
 
+    /** Makes the loop run a turn. */
+    void wake() {
+        signal.run();
+    }
+
     /** Asks the loop to abort the current leadership transfer. */
     void abortTransfer() {
         abortTransfer.set(true);

@@ -9,7 +9,6 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.message.VoteRequest;
-import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import java.time.Duration;
@@ -124,14 +123,12 @@ final class LoopReports {
     }
 
     private void reportRemoval(RaftStatus current) {
-        MembershipAt membership = current.membership();
         LOG.warn(
-                "node {} was removed from its group at index {}, and rejects all requests. The members are {}. Stop"
-                        + " this node; to add the machine again, delete its data folder and give it a new node id",
+                "node {} was removed from its group, and rejects all requests. The last members that it knows are {}."
+                        + " Stop this node; to add the machine again, delete its data folder and give it a new node id",
                 current.self(),
-                membership.index(),
-                membership.membership().members());
-        observers.publish(new NodeEvent.Removed(membership));
+                RequestErrors.otherMembers(current));
+        observers.publish(new NodeEvent.Removed(current.membership()));
     }
 
     void diskChanged(DiskStatus disk) {

@@ -43,11 +43,11 @@ final class NodeLoop<R> implements Worker {
     private final DiskMonitor disk;
     private final LoopReports reports;
     private final LoopMeter meter;
+    private final RemovalCheck removal;
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
     private RaftStatus raftStatus;
 
-    private boolean wasMember;
     private volatile NodeStatus status;
     private volatile @Nullable CallWatchdog watchdog;
 
@@ -59,7 +59,7 @@ final class NodeLoop<R> implements Worker {
         this.workers = workers;
         this.clock = clock;
         this.raftStatus = raft.status();
-        this.wasMember = raftStatus.currentMembership().isMember(raftStatus.self());
+        this.removal = new RemovalCheck(raft, executor::send);
         this.disk = new DiskMonitor(raftStatus.self());
         this.reports = new LoopReports(config, workers.monitor());
         this.meter = new LoopMeter(config, executor, workers.monitor().meters());
@@ -110,7 +110,7 @@ final class NodeLoop<R> implements Worker {
      * Returns whether this node has been a member but is none now. A node that is not yet added waits for its leader.
      */
     boolean isRemoved() {
-        return wasMember && RequestErrors.isOutsideGroup(raftStatus);
+        return removal.isRemoved(raftStatus);
     }
 
     /** Passes the members to the transport, before the first step. */
@@ -130,9 +130,10 @@ final class NodeLoop<R> implements Worker {
 
     @Override
     public long runOnce(long nowNanos) {
+        long dueNanos = Long.MAX_VALUE;
         if (failure == null) {
             try {
-                turn();
+                dueNanos = turn();
             } catch (RuntimeException | Error e) {
                 fail(
                         "the protocol violated one of its invariants. This is a bug in Jangada: please report it with"
@@ -148,10 +149,12 @@ final class NodeLoop<R> implements Worker {
         long endNanos = clock.nanoTime();
         meter.turnEnded(raftStatus, reports.progress(), nowNanos, endNanos);
         long deadline = Math.min(raft.nextDeadline(), executor.requests().nextDeadline(endNanos));
+        deadline = Math.min(deadline, dueNanos);
         return inbox.isEmpty() ? Math.min(deadline, checkCalls(endNanos)) : nowNanos;
     }
 
-    private void turn() {
+    /** Returns the time at which the timers or the check for a removal need the next turn. */
+    private long turn() {
         takeReports();
         takeMessages();
         intake.takeAll();
@@ -168,6 +171,7 @@ final class NodeLoop<R> implements Worker {
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
+        return Math.min(intake.times().run(nowNanos), removal.run(raftStatus, nowNanos));
     }
 
     private void takeReports() {
@@ -212,6 +216,10 @@ final class NodeLoop<R> implements Worker {
         for (int taken = 0;
                 message != null && failure == null;
                 message = ++taken < MESSAGES_PER_TURN ? inbox.pollMessage() : null) {
+            if (removal.receive(message, raftStatus)) {
+                statusChanged(raftStatus);
+                continue;
+            }
             long nowNanos = clock.nanoTime();
             raft.receive(message, nowNanos, effects);
             carryOut(nowNanos);
@@ -247,7 +255,7 @@ final class NodeLoop<R> implements Worker {
                 || current.role() != previous.role()
                 || !current.leader().equals(previous.leader());
         raftStatus = current;
-        wasMember |= current.currentMembership().isMember(current.self());
+        removal.statusChanged(current);
         status = statusOf(Health.RUNNING);
         if (leadershipChanged) {
             LOG.info(

@@ -90,7 +90,7 @@ final class Redelivery<R> {
                 again.add(new ForwardRequest(status.self(), peer, command.term, command.id, command.command()));
             }
         }
-        again.forEach(executor::repeat);
+        again.forEach(executor::send);
         if (toLeader) {
             // Submits the held requests, as for a new leader.
             intake.submit(executor.requests().leadershipChanged(status));

@@ -10,7 +10,9 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
+import java.util.List;
 
 /** Creates the exceptions with which several kinds of requests fail. */
 final class RequestErrors {
@@ -51,13 +53,15 @@ final class RequestErrors {
                 && !current.membership().isMember(status.self());
     }
 
-    /** Returns the message for a node that {@link #isOutsideGroup}. */
+    /** Returns the message for a node that is not a member. */
     static String outsideGroup(RaftStatus status) {
         return "node " + status.self()
-                + " was removed from its group, or has not been added yet: the members since index "
-                + status.membership().index() + " are "
-                + status.currentMembership().members()
+                + " was removed from its group, or has not been added yet. The last members that it knows are " + otherMembers(status)
                 + ". Use one of them. To add this machine again, delete its data folder and give it a new node id";
+    }
+
+    static List<NodeId> otherMembers(RaftStatus status) {
+        return status.currentMembership().members().stream().filter(node -> !node.equals(status.self())).toList();
     }
 
     static CommandTooLargeException tooLarge(byte[] command, int maxBytes) {

@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StorageSpace;
+import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.spi.Clock;
@@ -31,6 +32,7 @@ final class RequestIntake<R> {
     private final Clock clock;
     private final NodeLoop<R> loop;
     private final Redelivery<R> redelivery;
+    private final TimeEntries times;
 
     RequestIntake(
             NodeConfig config,
@@ -47,6 +49,11 @@ final class RequestIntake<R> {
         this.clock = clock;
         this.loop = loop;
         this.redelivery = new Redelivery<>(executor, this, clock, loop);
+        this.times = new TimeEntries(loop, executor.applier(), clock);
+    }
+
+    TimeEntries times() {
+        return times;
     }
 
     Redelivery<R> redelivery() {
@@ -96,7 +103,7 @@ final class RequestIntake<R> {
                 || !requests.proposals().hasRoom()) {
             next.fail(RequestErrors.overloaded());
         } else if (loop.isRemoved()) {
-            next.fail(RequestErrors.noLeader(loop.raftStatus()));
+            next.fail(new NotLeaderException(RequestErrors.outsideGroup(loop.raftStatus())));
         } else if (lacksSpace(next.command())) {
             next.fail(RequestErrors.noSpace(disk.space()));
         } else {

@@ -2,6 +2,7 @@ package io.jangada.session;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.Membership;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,8 @@ import java.util.Optional;
  *   <li>Wrap the state machine on all nodes, with equal limits, and before the first command of the group.
  *   <li>The state must be in memory, so that {@link StateMachine#lastApplied} returns 0. The session table is in memory
  *       too, and both must be restored from the same log index.
+ *   <li>A {@link io.jangada.api.BatchingStateMachine} gets one command at a time, because the size of each result
+ *       decides whether the next command is executed.
  *   <li>The node calls the methods of {@link StateMachine} on one thread. Call the other methods on the same thread,
  *       with {@link io.jangada.api.RaftNode#read}.
  * </ul>
@@ -182,6 +185,21 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
                             + " SessionCommand.setLimits"));
         }
         return Optional.empty();
+    }
+
+    @Override
+    public void membershipApplied(long index, long term, Membership membership) {
+        inner.membershipApplied(index, term, membership);
+    }
+
+    @Override
+    public long nextTimerMillis() {
+        return inner.nextTimerMillis();
+    }
+
+    @Override
+    public void timeReached(long index, long term, long epochMillis) {
+        inner.timeReached(index, term, epochMillis);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.jangada.core.model;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /**
  * An entry of the log.
@@ -27,6 +28,15 @@ public final class Entry {
         return new Entry(index, term, EntryType.NO_OP, EMPTY);
     }
 
+    /** Returns a no-op that contains the clock of its leader, in milliseconds since 1970. */
+    public static Entry time(long index, long term, long epochMillis) {
+        return new Entry(
+                index,
+                term,
+                EntryType.NO_OP,
+                new PayloadWriter().u64(epochMillis).toBytes());
+    }
+
     public static Entry command(long index, long term, byte[] payload) {
         return new Entry(index, term, EntryType.COMMAND, payload);
     }
@@ -50,6 +60,13 @@ public final class Entry {
     /** Returns the payload without copying it. */
     public byte[] payload() {
         return payload;
+    }
+
+    /** Returns the time of an entry that {@link #time} has created; empty for all other entries. */
+    public OptionalLong epochMillis() {
+        return type == EntryType.NO_OP && payload.length == Long.BYTES
+                ? OptionalLong.of(new PayloadReader(payload, "a time").u64())
+                : OptionalLong.empty();
     }
 
     /** Returns the size that counts against limits, in bytes: the payload and a fixed overhead. */

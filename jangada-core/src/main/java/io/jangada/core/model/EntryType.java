@@ -2,7 +2,10 @@ package io.jangada.core.model;
 
 /** The type of a log entry. The codes are part of the log format and of the wire format: never reuse one. */
 public enum EntryType {
-    /** The first entry of a leader, which lets it commit the entries of earlier terms (§5.4.2, §8). */
+    /**
+     * The first entry of a leader, which lets it commit the entries of earlier terms (§5.4.2, §8), or an
+     * {@link Entry#time}.
+     */
     NO_OP(0),
     /** A command for the state machine. */
     COMMAND(1),

@@ -37,9 +37,13 @@ final class DiskSpace {
         ignoredCommands = ignoredCommands && level == SpaceLevel.EXHAUSTED;
     }
 
+    boolean isAmple() {
+        return level == SpaceLevel.AMPLE;
+    }
+
     /** Returns whether this node, as the leader, accepts the command. */
     boolean leaderAccepts(byte[] command) {
-        return level == SpaceLevel.AMPLE || canFreeSpace(command);
+        return isAmple() || canFreeSpace(command);
     }
 
     /** Returns whether this node, as a follower, accepts the command from a client or from the leader. */

@@ -209,6 +209,13 @@ final class Leader extends Role {
         proposals.propose(message, acceptsWork());
     }
 
+    @Override
+    public void onAppendTime(Event.AppendTime event) {
+        if (acceptsWork()) {
+            proposals.appendTime(event.epochMillis());
+        }
+    }
+
     // Replication
 
     @Override

@@ -91,6 +91,14 @@ final class LeaderProposals {
         return entry;
     }
 
+    /** Appends the time, unless the disk is nearly full: the timers that it starts could write as much as commands. */
+    void appendTime(long epochMillis) {
+        if (context.disk.space().isAmple()) {
+            append(Entry.time(context.log.lastIndex() + 1, context.term(), epochMillis));
+            replicator.sendToAll(context.now(), context.out());
+        }
+    }
+
     /** Appends an entry that is not a command. */
     void append(Entry entry) {
         context.append(entry);

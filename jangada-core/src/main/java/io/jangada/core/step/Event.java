@@ -225,4 +225,12 @@ public sealed interface Event {
             handler.onSpace(this);
         }
     }
+
+    /** Requests an {@link Entry#time}. Has no effect unless this node leads and accepts commands. */
+    record AppendTime(long epochMillis) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onAppendTime(this);
+        }
+    }
 }

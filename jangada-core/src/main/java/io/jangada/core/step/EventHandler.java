@@ -1,9 +1,6 @@
 package io.jangada.core.step;
 
-/**
- * Handles each type of {@link Event}. No method has a default implementation, so a new type does not compile until
- * every handler has a method for it.
- */
+/** Handles each type of {@link Event}. */
 public interface EventHandler {
 
     void onTick(Event.Tick event);
@@ -37,4 +34,6 @@ public interface EventHandler {
     void onReadForRepair(Event.ReadForRepair event);
 
     void onSpace(Event.Space event);
+
+    default void onAppendTime(Event.AppendTime event) {}
 }

@@ -1,8 +1,11 @@
 package io.jangada.testkit.machine;
 
+import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.Membership;
 import io.jangada.testkit.state.BytesText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +24,7 @@ import java.util.concurrent.Callable;
  * The state machine of the user next to the one of the simulator. A marker in the first byte of a command shows that it
  * is for the user's. All results and states are reported to the {@link ReplicaLedger}.
  */
-final class CheckedMachine<R, M extends StateMachine<R>> implements StateMachine<Long> {
+final class CheckedMachine<R, M extends StateMachine<R>> implements BatchingStateMachine<Long> {
     /** The commands of the simulator begin with 0. */
     private static final byte MARKER = 1;
 
@@ -31,7 +34,7 @@ final class CheckedMachine<R, M extends StateMachine<R>> implements StateMachine
     private final StateMachine<Long> simulated;
     private final M tested;
     private final ReplicaLedger<R, M> ledger;
-    /** The entry with the last command of the user. */
+    /** The last entry that the state machine of the user has applied. */
     private long lastIndex;
 
     private long checkedIndex;
@@ -66,16 +69,69 @@ final class CheckedMachine<R, M extends StateMachine<R>> implements StateMachine
     }
 
     @Override
-    public Long apply(long index, long term, byte[] command) {
-        if (command[0] != MARKER) {
-            return simulated.apply(index, term, command);
+    public List<Long> applyAll(List<Entry> commands) {
+        List<Long> results = new ArrayList<>();
+        List<Entry> own = new ArrayList<>();
+        for (Entry command : commands) {
+            byte[] bytes = command.payload();
+            if (bytes[0] == MARKER) {
+                own.add(Entry.command(command.index(), command.term(), Arrays.copyOfRange(bytes, 1, bytes.length)));
+                results.add(command.index());
+            } else {
+                results.add(simulated.apply(command.index(), command.term(), bytes));
+            }
         }
-        byte[] own = Arrays.copyOfRange(command, 1, command.length);
-        ReplicaLedger.Entry entry = new ReplicaLedger.Entry(index, term, BytesText.of(own));
-        R result = ledger.watch(this + " cannot apply " + entry, () -> tested.apply(index, term, own));
+        StateMachine<R> target = tested;
+        if (target instanceof BatchingStateMachine<R> batching && !own.isEmpty()) {
+            applyTogether(batching, List.copyOf(own));
+        } else {
+            own.forEach(this::applyAlone);
+        }
+        return results;
+    }
+
+    private void applyAlone(Entry command) {
+        String what = this + " cannot apply " + described(command);
+        applied(command, ledger.watch(what, () -> tested.apply(command.index(), command.term(), command.payload())));
+    }
+
+    private void applyTogether(BatchingStateMachine<R> batching, List<Entry> commands) {
+        List<R> results = ledger.watch(this + " cannot apply the batch from " + described(commands.get(0)), () -> {
+            List<R> all = batching.applyAll(commands);
+            if (all.size() != commands.size()) {
+                throw new IllegalStateException(all.size() + " results for " + commands.size() + " commands");
+            }
+            return all;
+        });
+        for (int i = 0; i < commands.size(); i++) {
+            applied(commands.get(i), results.get(i));
+        }
+    }
+
+    private void applied(Entry command, R result) {
+        lastIndex = command.index();
+        ledger.applied(toString(), described(command), command.payload(), result);
+    }
+
+    private static ReplicaLedger.Entry described(Entry command) {
+        return new ReplicaLedger.Entry(command.index(), command.term(), BytesText.of(command.payload()));
+    }
+
+    @Override
+    public void membershipApplied(long index, long term, Membership membership) {
+        ledger.applyOther(toString(), index, tested, each -> each.membershipApplied(index, term, membership));
         lastIndex = index;
-        ledger.applied(toString(), entry, own, result);
-        return index;
+    }
+
+    @Override
+    public long nextTimerMillis() {
+        return ledger.watch(this + " cannot return its next timer", tested::nextTimerMillis);
+    }
+
+    @Override
+    public void timeReached(long index, long term, long epochMillis) {
+        ledger.applyOther(toString(), index, tested, each -> each.timeReached(index, term, epochMillis));
+        lastIndex = index;
     }
 
     @Override

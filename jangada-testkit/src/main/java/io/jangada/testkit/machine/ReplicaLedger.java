@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     private long interval = 1;
     private long starts;
     private long restored;
+    private long lastOtherIndex;
     private @Nullable Failure failure;
 
     ReplicaLedger(Predicate<? super M> invariant, @Nullable StateMachine<R> model) {
@@ -126,6 +129,16 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
         stopIfFailed();
     }
 
+    /** Applies an entry with a membership or a time to a replica, and once to the model. */
+    void applyOther(String replica, long index, M stateMachine, Consumer<StateMachine<R>> call) {
+        watch(replica + " cannot apply entry " + index, Executors.callable(() -> call.accept(stateMachine)));
+        StateMachine<R> simpler = model;
+        if (simpler != null && index > lastOtherIndex) {
+            lastOtherIndex = index;
+            watch("the model cannot apply entry " + index, Executors.callable(() -> call.accept(simpler)));
+        }
+    }
+
     private void applyTo(StateMachine<R> simpler, Entry entry, byte[] command) {
         R expected =
                 watch("the model cannot apply " + entry, () -> simpler.apply(entry.index(), entry.term(), command));
@@ -148,7 +161,7 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
 
     /** Checks a state, but does not stop the replica after a failure. */
     void checkLast(String replica, long index, M stateMachine) {
-        String where = entries.containsKey(index) ? "after " + entries.get(index) : "before the first command";
+        String where = entries.containsKey(index) ? "after " + entries.get(index) : "after entry " + index;
         SortedMap<String, String> state = MachineState.of(stateMachine).orElseGet(TreeMap::new);
         interval = Math.max(interval, 1 + state.size() / LARGE_STATE);
         compare("the states differ " + where, states, index, new Seen(replica, state));

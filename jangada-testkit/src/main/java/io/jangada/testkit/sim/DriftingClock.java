@@ -22,6 +22,12 @@ final class DriftingClock implements Clock {
         return offsetNanos + now + now / MILLION * driftPpm;
     }
 
+    /** Returns the time since the start of the run, so every run starts in 1970. */
+    @Override
+    public long epochMillis() {
+        return (nanoTime() - offsetNanos) / MILLION;
+    }
+
     /** Returns a virtual time at which this clock has reached {@code localNanos}. */
     long whenIs(long localNanos) {
         long elapsed = localNanos - offsetNanos;
