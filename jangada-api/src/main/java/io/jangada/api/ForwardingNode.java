@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A node that forwards all calls to another node. Extend it to change some of the methods.
@@ -116,6 +117,16 @@ public abstract class ForwardingNode<R> implements RaftNode<R> {
     @Override
     public List<PeerProgress> progress() {
         return node.progress();
+    }
+
+    @Override
+    public RuntimeSettings settings() {
+        return node.settings();
+    }
+
+    @Override
+    public void reconfigure(UnaryOperator<RuntimeSettings> change) {
+        node.reconfigure(change);
     }
 
     @Override

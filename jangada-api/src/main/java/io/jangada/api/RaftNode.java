@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A running member of a Raft group, which replicates the commands of a {@link StateMachine}.
@@ -221,6 +222,31 @@ public interface RaftNode<R> extends AutoCloseable {
      * other nodes, the list is empty.
      */
     List<PeerProgress> progress();
+
+    /**
+     * Returns the current values of the settings that {@link #reconfigure} changes.
+     *
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default RuntimeSettings settings() {
+        throw new UnsupportedOperationException(getClass() + " does not report its settings");
+    }
+
+    /**
+     * Changes settings of this node until it is closed. Other nodes keep their settings, and open requests their
+     * deadlines.
+     *
+     * <pre>{@code
+     * node.reconfigure(settings -> settings.withRequestTimeout(Duration.ofSeconds(2)));
+     * }</pre>
+     *
+     * @param change gets the current settings and returns the new ones, in the thread of the caller
+     * @throws IllegalArgumentException if a value is invalid or the change is unsafe. No setting changes then
+     * @throws UnsupportedOperationException if this class of nodes does not implement the method
+     */
+    default void reconfigure(UnaryOperator<RuntimeSettings> change) {
+        throw new UnsupportedOperationException(getClass() + " cannot change its settings");
+    }
 
     /** Returns the current status of this node. */
     NodeStatus status();

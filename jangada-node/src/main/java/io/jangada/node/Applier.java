@@ -170,6 +170,7 @@ final class Applier<R> implements Worker {
                 }
             }
             endBatch();
+            return trigger.deadlineNanos();
         } catch (UserCalls.AbandonedException e) {
             failAll(RequestErrors::closed);
         } catch (Throwable e) {
@@ -263,7 +264,7 @@ final class Applier<R> implements Worker {
         requests.runReads(appliedIndex);
         calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
         try {
-            trigger.batchEnded(appliedIndex);
+            trigger.batchEnded(appliedIndex, ports.clock());
         } finally {
             calls.end();
         }

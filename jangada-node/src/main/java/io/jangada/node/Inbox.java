@@ -46,6 +46,9 @@ final class Inbox<R> {
     /** The log and the state are to be replaced by a snapshot that the store has. */
     record ReplaceBy(SnapshotMeta stored) implements Report {}
 
+    /** The user has changed settings. */
+    record Reconfigured(NodeConfig config) implements Report {}
+
     /** The worker cannot continue, so the node fails. */
     record Failed(String what, Throwable cause) implements Report {}
 
@@ -163,6 +166,10 @@ final class Inbox<R> {
 
     void replaceBy(SnapshotMeta stored) {
         report(new ReplaceBy(stored));
+    }
+
+    void reconfigured(NodeConfig config) {
+        report(new Reconfigured(config));
     }
 
     void notSent(Message message) {

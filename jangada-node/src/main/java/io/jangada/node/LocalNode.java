@@ -8,6 +8,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.Observation;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
+import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateMachine;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +59,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         }
     }
 
-    private final NodeConfig config;
+    private final CurrentConfig config;
     private final Clock clock;
     private final Inbox<R> inbox;
     private final Workers<R> workers;
@@ -67,18 +69,19 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final NodeLifecycle<R> lifecycle;
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
-        this.config = given.withRaft(given.raft().withFreesSpace(stateMachine::freesSpace));
+        NodeConfig initial = given.withRaft(given.raft().withFreesSpace(stateMachine::freesSpace));
         this.clock = ports.clock();
-        this.inbox = new Inbox<>(config.inboxCapacity());
+        this.inbox = new Inbox<>(initial.inboxCapacity());
+        this.config = new CurrentConfig(initial, inbox::reconfigured);
         Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine);
-        Raft raft = Raft.start(config.raft(), recovery.recovered(), seed, clock.nanoTime());
+        Raft raft = Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());
         // If the log is damaged, this is less than the state machine has applied.
         long startIndex = raft.status().commitIndex();
         Monitor monitor = new Monitor(new Observers(callbacks), new Meters(clock));
         SnapshotWriter writer = new SnapshotWriter(ports.snapshots(), inbox, monitor);
-        MembershipAt start = recovery.membershipAtStart(config.raft()).orElseGet(() -> raft.membershipAt(startIndex));
+        MembershipAt start = recovery.membershipAtStart(initial.raft()).orElseGet(() -> raft.membershipAt(startIndex));
         SnapshotTrigger trigger =
-                new SnapshotTrigger(stateMachine, ports.snapshots(), policyFor(ports), writer, start, recovery);
+                new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), writer, start, recovery);
         this.workers = new Workers<>(
                 new Journal(ports.storage(), inbox, monitor.meters()),
                 new Applier<>(stateMachine, ports, inbox, trigger, recovery, monitor.meters()),
@@ -86,15 +89,11 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 writer,
                 monitor);
         workers.background().onSnapshotUnreadable(this::replaceSnapshot);
-        OpenRequests<R> requests = new OpenRequests<>(config, (seed << 32) + 1);
+        OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
         EffectExecutor<R> executor =
-                new EffectExecutor<>(config, raft, ports.transport(), workers, requests, startIndex);
-        this.loop = new NodeLoop<>(config, raft, inbox, executor, workers, clock);
-        this.lifecycle = new NodeLifecycle<>(config.raft().self(), loop, workers, callbacks, appendListeners, clock);
-    }
-
-    private SnapshotPolicy policyFor(Ports ports) {
-        return ports.snapshots() instanceof NoSnapshots ? SnapshotPolicy.ON_REQUEST : config.snapshots();
+                new EffectExecutor<>(initial, raft, ports.transport(), workers, requests, startIndex);
+        this.loop = new NodeLoop<>(initial, raft, inbox, executor, workers, clock);
+        this.lifecycle = new NodeLifecycle<>(initial.raft().self(), loop, workers, callbacks, appendListeners, clock);
     }
 
     /**
@@ -404,6 +403,16 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public List<PeerProgress> progress() {
         return loop.progress();
+    }
+
+    @Override
+    public RuntimeSettings settings() {
+        return config.settings();
+    }
+
+    @Override
+    public void reconfigure(UnaryOperator<RuntimeSettings> change) {
+        config.change(requireNonNull(change, "change"));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotResponse;
@@ -43,6 +44,11 @@ final class LoopReports {
         this.damage = new DamageReporter(config.raft().self());
         this.progress = new PublishedProgress(config.raft().timing().heartbeatIntervalNanos());
         this.contacts = new MemberContacts(observers, config.raft().timing().electionTimeoutMinNanos());
+    }
+
+    void setTiming(Timing timing) {
+        progress.setIntervalNanos(timing.heartbeatIntervalNanos());
+        contacts.setLimitNanos(timing.electionTimeoutMinNanos());
     }
 
     /** Records a message after the step that has handled it. */

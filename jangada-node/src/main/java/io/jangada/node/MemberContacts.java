@@ -11,7 +11,7 @@ import java.util.Map;
 /** Reports when a member stops to answer this leader, and when it answers again. Only for the thread of the loop. */
 final class MemberContacts {
     private final Observers observers;
-    private final long limitNanos;
+    private long limitNanos;
     /** The members that do not answer, with the time of the latest message that they have answered. */
     private final Map<NodeId, Long> silentSince = new HashMap<>();
 
@@ -42,5 +42,9 @@ final class MemberContacts {
                 observers.publish(new NodeEvent.ContactResumed(member.node(), Duration.ofNanos(heardAtNanos - since)));
             }
         }
+    }
+
+    void setLimitNanos(long value) {
+        limitNanos = value;
     }
 }

@@ -188,12 +188,23 @@ final class NodeLoop<R> implements Worker {
                 spaceMeasured(measured.space());
             } else if (report instanceof Inbox.Failed failed) {
                 fail(failed.what(), failed.cause());
+            } else if (report instanceof Inbox.Reconfigured changed) {
+                configure(changed.config());
             } else if (report instanceof Inbox.ReplaceBy replacement) {
                 StateReplacement.run(replacement.stored(), this);
             } else {
                 intake.redelivery().take(report);
             }
         }
+    }
+
+    private void configure(NodeConfig config) {
+        executor.requests().configure(config);
+        reports.setTiming(config.raft().timing());
+        step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
+        // After the step, so that a snapshot of the new policy is compacted with the new limits.
+        workers.applier().trigger().setPolicy(config.snapshots());
+        workers.applier().wake();
     }
 
     private void spaceMeasured(StorageSpace space) {

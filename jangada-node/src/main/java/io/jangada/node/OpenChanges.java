@@ -30,13 +30,17 @@ final class OpenChanges {
 
     private final Map<Long, Operation.Change> open = new LinkedHashMap<>();
     private final boolean holdUntilLeader;
-    private final long retryNanos;
-    private final long answerNanos;
+    private long retryNanos;
+    private long answerNanos;
 
     OpenChanges(NodeConfig config) {
         this.holdUntilLeader = config.raft().options().forwardProposals();
-        this.retryNanos = config.raft().timing().electionTimeoutMinNanos();
-        this.answerNanos = TimeUnit.NANOSECONDS.convert(config.requestTimeout());
+        configure(config);
+    }
+
+    void configure(NodeConfig config) {
+        retryNanos = config.raft().timing().electionTimeoutMinNanos();
+        answerNanos = TimeUnit.NANOSECONDS.convert(config.requestTimeout());
     }
 
     int size() {

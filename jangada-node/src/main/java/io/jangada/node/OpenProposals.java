@@ -26,7 +26,7 @@ final class OpenProposals<R> {
     private final Map<Long, Request.Propose<R>> open = new LinkedHashMap<>();
     private final Map<Long, Request.Propose<R>> byIndex = new HashMap<>();
     private final boolean holdUntilLeader;
-    private final long retryNanos;
+    private long retryNanos;
     private final int maxOpen;
     private final long maxCommandBytes;
     private long commandBytes;
@@ -36,9 +36,13 @@ final class OpenProposals<R> {
 
     OpenProposals(NodeConfig config) {
         this.holdUntilLeader = config.raft().options().forwardProposals();
-        this.retryNanos = config.raft().timing().electionTimeoutMinNanos();
+        configure(config);
         this.maxOpen = config.inboxCapacity();
         this.maxCommandBytes = config.raft().limits().maxUncommittedBytes();
+    }
+
+    void configure(NodeConfig config) {
+        retryNanos = config.raft().timing().electionTimeoutMinNanos();
     }
 
     /** Returns whether another command fits. The bytes of a command count until a leader has appended it. */

@@ -31,7 +31,7 @@ final class OpenReads {
     private final PriorityQueue<Request.Read<?>> confirmed =
             new PriorityQueue<>(Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
 
-    private final long retryNanos;
+    private long retryNanos;
     private final int maxOpen;
     private long nextScanNanos;
     private boolean anyConfirmed;
@@ -41,9 +41,13 @@ final class OpenReads {
     private long lastIndex;
 
     OpenReads(NodeConfig config) {
-        this.retryNanos = config.raft().timing().electionTimeoutMinNanos();
+        configure(config);
         this.nextScanNanos = Long.MIN_VALUE / 2;
         this.maxOpen = config.raft().limits().maxPendingReads();
+    }
+
+    void configure(NodeConfig config) {
+        retryNanos = config.raft().timing().electionTimeoutMinNanos();
     }
 
     boolean hasRoom() {

@@ -43,6 +43,12 @@ final class OpenRequests<R> {
         this.nextId = firstId;
     }
 
+    void configure(NodeConfig config) {
+        proposals.configure(config);
+        reads.configure(config);
+        changes.configure(config);
+    }
+
     OpenProposals<R> proposals() {
         return proposals;
     }

@@ -9,7 +9,7 @@ import java.util.List;
  * reads it.
  */
 final class PublishedProgress {
-    private final long intervalNanos;
+    private long intervalNanos;
     private volatile List<PeerProgress> latest = List.of();
     private long publishedAtNanos;
 
@@ -35,5 +35,9 @@ final class PublishedProgress {
             return true;
         }
         return false;
+    }
+
+    void setIntervalNanos(long value) {
+        intervalNanos = value;
     }
 }

@@ -4,6 +4,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Decides when to take a snapshot: by policy or on request. Together with the state, a snapshot needs the values that
  * this class tracks: the index, the term, and the membership that is committed at this index.
  *
- * <p>Only the thread of the {@link Applier} calls this, except for {@link #request} and {@link #failAll}. A request
+ * <p>Only the thread of the {@link Applier} calls this, except for the thread-safe methods. A request
  * that arrives while a snapshot is being written is kept, and served after it.
  */
 final class SnapshotTrigger {
@@ -30,7 +31,7 @@ final class SnapshotTrigger {
 
     private final StateMachine<?> stateMachine;
     private final SnapshotStore store;
-    private final SnapshotPolicy policy;
+    private final SnapshotSchedule schedule = new SnapshotSchedule();
     private final SnapshotWriter writer;
     private final LogTail tail = new LogTail();
     private final Object lock = new Object();
@@ -39,10 +40,6 @@ final class SnapshotTrigger {
     private long index;
     private long term;
     private MembershipAt membership;
-    /** The index and the bytes since which the policy counts. */
-    private long countedFrom;
-
-    private long bytes;
     /** The last index for which {@link #membership} is known. It is less than {@link #index} only after log damage. */
     private long membershipKnownTo;
 
@@ -55,14 +52,14 @@ final class SnapshotTrigger {
             Recovery recovery) {
         this.stateMachine = stateMachine;
         this.store = store;
-        this.policy = policy;
         this.writer = writer;
         this.membership = startMembership;
         this.index = recovery.recovered().applied();
         this.term = recovery.recovered().appliedTerm();
         this.membershipKnownTo = recovery.intactTo();
         SnapshotMeta newest = recovery.recovered().snapshot();
-        this.countedFrom = newest == null ? 0 : newest.index();
+        schedule.restart(newest == null ? 0 : newest.index());
+        setPolicy(policy);
     }
 
     SnapshotWriter writer() {
@@ -103,7 +100,7 @@ final class SnapshotTrigger {
         }
         index = entry.index();
         term = entry.term();
-        bytes += entry.weight();
+        schedule.applied(entry);
         tail.add(entry);
         updateMembership(entry);
     }
@@ -144,7 +141,7 @@ final class SnapshotTrigger {
             term = snapshot.term();
             membership = snapshot.membership();
             membershipKnownTo = index;
-            restartCount();
+            schedule.restart(index);
         } else if (snapshot.index() > membershipKnownTo) {
             // The state machine has applied more than the snapshot contains, but the membership was lost with the log.
             membership = snapshot.membership();
@@ -152,24 +149,26 @@ final class SnapshotTrigger {
         }
     }
 
-    private void restartCount() {
-        countedFrom = index;
-        bytes = 0;
+    /** Changes the policy. Thread-safe. */
+    void setPolicy(SnapshotPolicy policy) {
+        schedule.setPolicy(store instanceof NoSnapshots ? SnapshotPolicy.ON_REQUEST : policy);
     }
 
-    private boolean isDue() {
-        return index > 0 && term > 0 && (index - countedFrom >= policy.everyEntries() || bytes >= policy.everyBytes());
+    /** Returns the time at which {@link #batchEnded} must be called even without new entries. */
+    long deadlineNanos() {
+        return schedule.deadlineNanos();
     }
 
     /** Takes a snapshot if one is due or requested. The state is that after the entry {@code appliedIndex}. */
-    void batchEnded(long appliedIndex) {
-        if (appliedIndex < index || writer.isBusy() || !(isDue() || isRequested())) {
+    void batchEnded(long appliedIndex, Clock clock) {
+        boolean due = schedule.check(index, clock) && term > 0;
+        if (appliedIndex < index || writer.isBusy() || !(due || isRequested())) {
             return;
         }
         List<RequestFuture<SnapshotMeta>> waiting = takeRequests();
         Optional<SnapshotMeta> newest = store.newest();
         if (newest.isPresent() && newest.get().index() >= index) {
-            restartCount();
+            schedule.restart(index);
             waiting.forEach(future -> future.succeed(newest.get()));
         } else if (index == 0 || term == 0) {
             fail(waiting, "nothing has been applied yet", null);
@@ -186,7 +185,7 @@ final class SnapshotTrigger {
 
     private void begin(List<RequestFuture<SnapshotMeta>> waiting) {
         // The count restarts with the attempt, so that the policy does not repeat a failed snapshot at once.
-        restartCount();
+        schedule.restart(index);
         Optional<StateSnapshot> state;
         try {
             state = stateMachine.snapshot();

@@ -54,4 +54,18 @@ public record RaftConfig(
     public RaftConfig withFreesSpace(Predicate<byte[]> commands) {
         return new RaftConfig(self, membership, timing, limits, snapshots, options, commands);
     }
+
+    /**
+     * Returns a copy with other settings for a running node.
+     *
+     * @throws IllegalArgumentException if the change could make a read stale
+     */
+    public RaftConfig reconfigured(Timing newTiming, SnapshotLimits newSnapshots) {
+        if (options.leaseReads() && newTiming.electionTimeoutMinNanos() != timing.electionTimeoutMinNanos()) {
+            throw new IllegalArgumentException("Cannot change the shortest election timeout while lease reads are on:"
+                    + " it is the length of a lease, and a read can be stale if two nodes disagree about it. Stop all"
+                    + " nodes, and start them with the new timing");
+        }
+        return new RaftConfig(self, membership, newTiming, limits, newSnapshots, options, freesSpace);
+    }
 }

@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 
 /** Draws random timeouts, so that two nodes rarely start an election at the same time (§5.2). */
 public final class ElectionTimer {
-    private final Timing timing;
+    private Timing timing;
     private final SplittableRandom random;
 
     public ElectionTimer(Timing timing, SplittableRandom random) {
@@ -24,5 +24,9 @@ public final class ElectionTimer {
     public long preVoteRetryNanos() {
         long longest = timing.electionTimeoutMinNanos() / 2;
         return random.nextLong(longest / 2, longest);
+    }
+
+    public void setTiming(Timing value) {
+        timing = value;
     }
 }

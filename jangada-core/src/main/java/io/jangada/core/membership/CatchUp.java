@@ -8,7 +8,7 @@ package io.jangada.core.membership;
  * by no more than that.
  */
 public final class CatchUp {
-    private final long maxRoundNanos;
+    private long maxRoundNanos;
     private long target;
     private long roundStartNanos;
     private boolean started;
@@ -48,5 +48,9 @@ public final class CatchUp {
     /** Returns how many rounds took too long. */
     public int slowRounds() {
         return slowRounds;
+    }
+
+    public void setMaxRoundNanos(long value) {
+        maxRoundNanos = value;
     }
 }

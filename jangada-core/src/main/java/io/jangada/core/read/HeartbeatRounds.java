@@ -22,7 +22,7 @@ public final class HeartbeatRounds {
     private final long[] sentAtNanos = new long[MAX_OPEN_ROUNDS];
     private final Map<NodeId, Long> answeredRound = new HashMap<>();
     private final Map<NodeId, Long> confirmedAtNanos = new HashMap<>();
-    private final long intervalNanos;
+    private long intervalNanos;
     private final EntryTimes entries;
     private final long startNanos;
     private long round;
@@ -128,5 +128,9 @@ public final class HeartbeatRounds {
     /** Returns whether this node has answered this leader at all. */
     public boolean hasAnswered(NodeId node) {
         return node.equals(self) || confirmedAtNanos.containsKey(node);
+    }
+
+    public void setIntervalNanos(long value) {
+        intervalNanos = value;
     }
 }

@@ -53,7 +53,7 @@ public final class LogRepair {
      */
     private record Missing(long toIndex, LogPosition successor, LogPosition end) {}
 
-    private final RaftConfig config;
+    private RaftConfig config;
     private final RaftLog log;
     private final LogDamage damage;
     private final RepairResponder responder;
@@ -225,5 +225,9 @@ public final class LogRepair {
             }
         });
         return new Damage(log.lastIndex() + 1, last, damage.acknowledged(), lacking, silent);
+    }
+
+    public void setConfig(RaftConfig value) {
+        config = value;
     }
 }

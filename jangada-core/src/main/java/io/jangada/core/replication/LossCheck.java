@@ -18,10 +18,6 @@ final class LossCheck {
     /** The number of consecutive checks in which the follower lacked entries that it had acknowledged. */
     private int forgetfulChecks;
 
-    LossCheck(Timing timing) {
-        this.timing = timing;
-    }
-
     /** Starts a check unless one is open. It stays open until a response arrives, however long that takes. */
     void begin(long atRound, long lastSent, long match) {
         if (round == 0) {
@@ -55,7 +51,7 @@ final class LossCheck {
      * <p>A damaged log reports its loss, and requests the entries within two election timeouts. An older copy of a data
      * folder does neither, because it does not know what it lacks.
      */
-    boolean hasForgotten(long followerLastIndex) {
+    boolean hasForgotten(long followerLastIndex, Timing timing) {
         boolean lacksAcknowledged = followerLastIndex < matchIndex;
         forgetfulChecks = lacksAcknowledged ? forgetfulChecks + 1 : 0;
         if (forgetfulChecks * timing.heartbeatIntervalNanos() < 2 * timing.electionTimeoutMaxNanos()) {

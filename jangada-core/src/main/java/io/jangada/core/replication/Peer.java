@@ -65,7 +65,7 @@ final class Peer {
         this.source = source;
         this.inflights = new Inflights(source.config().limits());
         this.snapshot = new SnapshotSender(id);
-        this.lossCheck = new LossCheck(source.config().timing());
+        this.lossCheck = new LossCheck();
         this.nextIndex = source.log().lastIndex() + 1;
     }
 
@@ -232,7 +232,7 @@ final class Peer {
         if (!lossCheck.end(response.round())) {
             return false;
         }
-        if (lossCheck.hasForgotten(last)) {
+        if (lossCheck.hasForgotten(last, source.config().timing())) {
             matchIndex = Math.min(matchIndex, last);
             probeFrom(matchIndex + 1);
             return true;

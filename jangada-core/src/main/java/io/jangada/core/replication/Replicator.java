@@ -30,7 +30,7 @@ import java.util.function.ToLongFunction;
  */
 public final class Replicator {
     private final NodeId self;
-    private final Timing timing;
+    private Timing timing;
     private final RaftLog log;
     private final SnapshotSource source;
     private final AppendSender sender;
@@ -43,6 +43,12 @@ public final class Replicator {
         this.source = new SnapshotSource(config, log, term);
         this.sender = new AppendSender(source);
         addPeers(membership);
+    }
+
+    /** Changes the timing and the limits of snapshots, also for open transfers. */
+    public void setConfig(RaftConfig config) {
+        timing = config.timing();
+        source.setConfig(config);
     }
 
     private void addPeers(Membership membership) {

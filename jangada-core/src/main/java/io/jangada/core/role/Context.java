@@ -24,6 +24,7 @@ import io.jangada.core.replication.ForwardedRequests;
 import io.jangada.core.snapshot.LogCompaction;
 import io.jangada.core.snapshot.SnapshotReceiver;
 import io.jangada.core.step.Effects;
+import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,7 +34,7 @@ import java.util.SplittableRandom;
  * the current time and the effects of the step.
  */
 final class Context {
-    final RaftConfig config;
+    RaftConfig config;
     final RaftLog log;
     final WriteStream writes;
     final ElectionTimer timer;
@@ -77,6 +78,14 @@ final class Context {
         this.disk = new DiskMonitor(writes, new DiskSpace(config.freesSpace(), patienceNanos), patienceNanos, nowNanos);
         this.followerLease = new FollowerLease(config, nowNanos);
         this.step = new Step(nowNanos, new Effects());
+    }
+
+    /** Changes the settings. The length of a lease stays the same. */
+    void reconfigure(Event.Reconfigure event) {
+        config = config.reconfigured(event.timing(), event.snapshots());
+        timer.setTiming(config.timing());
+        repair.setConfig(config);
+        disk.setPatienceNanos(2 * config.timing().electionTimeoutMaxNanos());
     }
 
     void beginStep(long now, Effects effects) {

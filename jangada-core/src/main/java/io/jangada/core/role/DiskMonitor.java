@@ -12,7 +12,7 @@ import io.jangada.core.model.DiskStall;
  */
 final class DiskMonitor {
     private final WriteStream writes;
-    private final long patienceNanos;
+    private long patienceNanos;
     private final DiskSpace space;
     private long seenSequence;
     private long progressAtNanos;
@@ -44,5 +44,10 @@ final class DiskMonitor {
 
     DiskSpace space() {
         return space;
+    }
+
+    void setPatienceNanos(long value) {
+        patienceNanos = value;
+        space.setPauseNanos(value);
     }
 }

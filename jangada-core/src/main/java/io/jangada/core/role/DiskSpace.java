@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  */
 final class DiskSpace {
     private final Predicate<byte[]> freesSpace;
-    private final long pauseNanos;
+    private long pauseNanos;
     private SpaceLevel level = SpaceLevel.AMPLE;
     private boolean full;
     private boolean ignoredCommands;
@@ -71,5 +71,9 @@ final class DiskSpace {
             }
         }
         return check.fresh().isEmpty() && ignoredCommands && nowNanos - ignoredAtNanos < pauseNanos;
+    }
+
+    void setPauseNanos(long value) {
+        pauseNanos = value;
     }
 }

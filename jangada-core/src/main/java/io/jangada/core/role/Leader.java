@@ -34,7 +34,7 @@ final class Leader extends Role {
     private final LeaderProposals proposals;
     private final LeadershipTransfer transfer;
     private final MembershipChanges changes;
-    private final long intervalNanos;
+    private long intervalNanos;
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
 
@@ -102,6 +102,17 @@ final class Leader extends Role {
         context.followerLease.renew(context.now());
         transfer.leadershipEnded();
         reads.abandon();
+    }
+
+    @Override
+    public void onReconfigure(Event.Reconfigure event) {
+        context.reconfigure(event);
+        intervalNanos = event.timing().heartbeatIntervalNanos();
+        rounds.setIntervalNanos(intervalNanos);
+        replicator.setConfig(context.config);
+        changes.timingChanged();
+        maintenanceDeadlineNanos = context.now();
+        sendHeartbeats();
     }
 
     // Heartbeats

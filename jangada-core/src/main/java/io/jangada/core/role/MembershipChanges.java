@@ -173,6 +173,11 @@ final class MembershipChanges {
         }
     }
 
+    void timingChanged() {
+        long nanos = context.config.timing().electionTimeoutMinNanos();
+        learners.values().forEach(catchUp -> catchUp.setMaxRoundNanos(nanos));
+    }
+
     private void beginOwnChange(Membership current) {
         List<NodeId> ready = new ArrayList<>();
         List<NodeId> tooSlow = new ArrayList<>();

@@ -77,6 +77,13 @@ abstract sealed class NonLeader extends Role permits Follower, AbstractCandidate
     public final void onAbortTransfer(Event.AbortTransfer event) {}
 
     @Override
+    public final void onReconfigure(Event.Reconfigure event) {
+        long longer = event.timing().electionTimeoutMinNanos() - context.config.timing().electionTimeoutMinNanos();
+        context.reconfigure(event);
+        electionDeadlineNanos += longer;
+    }
+
+    @Override
     public void onPersisted(Event.Persisted event) {}
 
     @Override

@@ -5,7 +5,33 @@ import io.jangada.core.log.RaftLog;
 import io.jangada.core.model.SnapshotMeta;
 
 /** The snapshots of a leader, and the rule for when a follower gets one instead of entries (§7). */
-public record SnapshotSource(RaftConfig config, RaftLog log, long term) {
+public final class SnapshotSource {
+    private final RaftLog log;
+    private final long term;
+    private RaftConfig config;
+
+    public SnapshotSource(RaftConfig config, RaftLog log, long term) {
+        this.config = config;
+        this.log = log;
+        this.term = term;
+    }
+
+    public RaftConfig config() {
+        return config;
+    }
+
+    public void setConfig(RaftConfig value) {
+        config = value;
+    }
+
+    public RaftLog log() {
+        return log;
+    }
+
+    public long term() {
+        return term;
+    }
+
 
     /**
      * Returns whether a follower that needs this entry next gets a snapshot.

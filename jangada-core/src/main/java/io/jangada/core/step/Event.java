@@ -1,5 +1,7 @@
 package io.jangada.core.step;
 
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
@@ -231,6 +233,14 @@ public sealed interface Event {
         @Override
         public void accept(EventHandler handler) {
             handler.onAppendTime(this);
+        }
+    }
+
+    /** Changes settings. {@link io.jangada.core.config.RaftConfig#reconfigured} must accept them. */
+    record Reconfigure(Timing timing, SnapshotLimits snapshots) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onReconfigure(this);
         }
     }
 }

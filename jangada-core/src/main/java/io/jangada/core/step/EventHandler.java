@@ -36,4 +36,6 @@ public interface EventHandler {
     void onSpace(Event.Space event);
 
     default void onAppendTime(Event.AppendTime event) {}
+
+    default void onReconfigure(Event.Reconfigure event) {}
 }
