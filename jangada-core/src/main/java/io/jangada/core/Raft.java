@@ -39,7 +39,15 @@ public final class Raft {
      * @param nowNanos the current time of a monotonic clock, which all later calls must use too
      */
     public static Raft start(RaftConfig config, Recovered recovered, long seed, long nowNanos) {
-        return new Raft(config, new Roles(config, recovered, seed, nowNanos));
+        return new Raft(config, new Roles(config, recovered, seed, nowNanos, false));
+    }
+
+    /**
+     * Starts a witness, as {@link #start} starts a full member. The caller takes no snapshots, and needs to store only
+     * the index, term and membership of those that it receives.
+     */
+    public static Raft startWitness(RaftConfig config, Recovered recovered, long seed, long nowNanos) {
+        return new Raft(config, new Roles(config, recovered, seed, nowNanos, true));
     }
 
     /** Handles an event on this node and adds its effects to {@code effects}. */

@@ -46,6 +46,7 @@ final class Applier<R> implements Worker {
 
     private volatile long nextTimerMillis = Timers.NEVER;
     private @Nullable Failure failure;
+
     Applier(
             StateMachine<R> stateMachine,
             LocalNode.Ports ports,
@@ -96,6 +97,11 @@ final class Applier<R> implements Worker {
     /** Returns whether this is the newest snapshot in the store. Thread-safe. */
     boolean hasNewest(SnapshotMeta snapshot) {
         return ports.snapshots().newest().filter(snapshot::equals).isPresent();
+    }
+
+    /** Returns whether this node has no state. Thread-safe. */
+    boolean isWitness() {
+        return machine.isWitness();
     }
 
     SnapshotTrigger trigger() {

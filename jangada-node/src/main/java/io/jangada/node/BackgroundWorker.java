@@ -131,11 +131,11 @@ final class BackgroundWorker implements Worker {
     }
 
     /** Stores a piece of a snapshot from a leader. The pieces are stored in order of arrival. */
-    void stageChunk(SnapshotRequest piece) {
+    void stageChunk(SnapshotRequest piece, boolean witness) {
         submit(() -> {
             SnapshotStore.Staged staged;
             try {
-                staged = snapshots.stage(piece);
+                staged = witness ? WitnessSnapshots.stage(snapshots, piece) : snapshots.stage(piece);
             } catch (IOException | RuntimeException e) {
                 LOG.warn("cannot store a piece of a snapshot from node {}: {}", piece.from(), piece, e);
                 staged = new SnapshotStore.Staged(SnapshotOutcome.REJECTED, 0);

@@ -98,7 +98,8 @@ final class EffectExecutor<R> {
         effects.loads().forEach(workers.background()::load);
         effects.repairReads().forEach(workers.background()::readForRepair);
         effects.readChunks().forEach(workers.background()::readChunk);
-        effects.stageChunks().forEach(workers.background()::stageChunk);
+        effects.stageChunks().forEach(piece -> workers.background()
+                .stageChunk(piece, applier().isWitness()));
         effects.readReady().forEach(requests.reads()::confirmed);
         passReachedRequests();
         effects.refused().forEach(refused -> requests.refused(refused, nowNanos));

@@ -10,6 +10,7 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
 import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateMachine;
+import io.jangada.api.Witness;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.MessageReceiver;
@@ -74,7 +75,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         this.inbox = new Inbox<>(initial.inboxCapacity());
         this.config = new CurrentConfig(initial, inbox::reconfigured);
         Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine);
-        Raft raft = Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());
+        Raft raft = stateMachine instanceof Witness ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime()) : Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());
         // If the log is damaged, this is less than the state machine has applied.
         long startIndex = raft.status().commitIndex();
         Monitor monitor = new Monitor(new Observers(callbacks), new Meters(clock));
@@ -283,7 +284,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         requireNonNull(level, "level");
         Request.Read<Q> read =
                 new Request.Read<>(level, requireNonNull(query, "query"), deadlineNanos(config.requestTimeout()));
-        submit(read, () -> level instanceof ReadLevel.Local ? readLocally(read) : inbox.offer(read));
+        submit(read, () -> level instanceof ReadLevel.Local && !workers.applier().isWitness() ? readLocally(read) : inbox.offer(read));
         return read.future;
     }
 

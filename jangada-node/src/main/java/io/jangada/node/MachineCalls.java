@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
+import io.jangada.api.Witness;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -42,6 +43,11 @@ final class MachineCalls<R> {
         this.requests = requests;
     }
 
+    /** Returns whether there is no state. Thread-safe. */
+    boolean isWitness() {
+        return stateMachine instanceof Witness;
+    }
+
     /** Describes the commands on which the state machine has failed. */
     Optional<String> failedCall() {
         return Optional.ofNullable(failedCall);
@@ -54,6 +60,9 @@ final class MachineCalls<R> {
 
     /** Applies an entry, now or until {@link #endBatch} returns. */
     void apply(Entry entry) {
+        if (isWitness()) {
+            return;
+        }
         if (entry.type() != EntryType.COMMAND) {
             applyHeld();
             applyOther(entry);
@@ -106,7 +115,8 @@ final class MachineCalls<R> {
             }
             return results;
         } catch (Throwable e) {
-            failed("failed on one of the " + commands.size() + " commands from index " + commands.get(0).index());
+            failed("failed on one of the " + commands.size() + " commands from index "
+                    + commands.get(0).index());
             throw e;
         } finally {
             calls.end();
@@ -122,11 +132,15 @@ final class MachineCalls<R> {
     private void applyOther(Entry entry) {
         if (entry.type() == EntryType.MEMBERSHIP) {
             Membership membership = MembershipCodec.decode(entry.payload());
-            call("StateMachine.membershipApplied", () -> stateMachine.membershipApplied(entry.index(), entry.term(), membership));
+            call(
+                    "StateMachine.membershipApplied",
+                    () -> stateMachine.membershipApplied(entry.index(), entry.term(), membership));
         }
         OptionalLong time = entry.epochMillis();
         if (time.isPresent()) {
-            call("StateMachine.timeReached", () -> stateMachine.timeReached(entry.index(), entry.term(), time.getAsLong()));
+            call(
+                    "StateMachine.timeReached",
+                    () -> stateMachine.timeReached(entry.index(), entry.term(), time.getAsLong()));
         }
     }
 
@@ -152,6 +166,9 @@ final class MachineCalls<R> {
     }
 
     void restore(SnapshotMeta snapshot, SnapshotStore store) throws IOException {
+        if (isWitness()) {
+            return;
+        }
         calls.begin(UserCalls.RESTORE);
         try {
             if (snapshot.inFiles()) {

@@ -3,6 +3,7 @@ package io.jangada.node;
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.Witness;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Recovered;
@@ -39,6 +40,9 @@ record Recovery(
      * @throws UncheckedIOException with a {@link DamagedStateException} if files of the state machine are damaged
      */
     static Recovery of(LogState log, SnapshotStore store, StateMachine<?> machine) {
+        if (!(machine instanceof Witness)) {
+            WitnessSnapshots.requireNone(store);
+        }
         if (store.hasDamagedFiles()) {
             requireUndamaged(store, machine);
         }

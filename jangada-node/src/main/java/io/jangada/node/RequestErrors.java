@@ -56,12 +56,19 @@ final class RequestErrors {
     /** Returns the message for a node that is not a member. */
     static String outsideGroup(RaftStatus status) {
         return "node " + status.self()
-                + " was removed from its group, or has not been added yet. The last members that it knows are " + otherMembers(status)
+                + " was removed from its group, or has not been added yet. The last members that it knows are "
+                + otherMembers(status)
                 + ". Use one of them. To add this machine again, delete its data folder and give it a new node id";
     }
 
+    static NotLeaderException witness(RaftStatus status) {
+        return new NotLeaderException("node " + status.self() + " is a witness and has no state. Use a full member");
+    }
+
     static List<NodeId> otherMembers(RaftStatus status) {
-        return status.currentMembership().members().stream().filter(node -> !node.equals(status.self())).toList();
+        return status.currentMembership().members().stream()
+                .filter(node -> !node.equals(status.self()))
+                .toList();
     }
 
     static CommandTooLargeException tooLarge(byte[] command, int maxBytes) {

@@ -104,6 +104,8 @@ final class RequestIntake<R> {
             next.fail(RequestErrors.overloaded());
         } else if (loop.isRemoved()) {
             next.fail(new NotLeaderException(RequestErrors.outsideGroup(loop.raftStatus())));
+        } else if (executor.applier().isWitness()) {
+            next.fail(RequestErrors.witness(loop.raftStatus()));
         } else if (lacksSpace(next.command())) {
             next.fail(RequestErrors.noSpace(disk.space()));
         } else {
@@ -141,6 +143,8 @@ final class RequestIntake<R> {
                 next.fail(RequestErrors.overloaded());
             } else if (loop.isRemoved()) {
                 next.fail(new ReadTimeoutException(RequestErrors.outsideGroup(loop.raftStatus())));
+            } else if (executor.applier().isWitness()) {
+                next.fail(RequestErrors.witness(loop.raftStatus()));
             } else {
                 requests.add(next, nowNanos);
                 if (!next.confirmed) {

@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.Witness;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.spi.Clock;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Decides when to take a snapshot: by policy or on request. Together with the state, a snapshot needs the values that
  * this class tracks: the index, the term, and the membership that is committed at this index.
  *
- * <p>Only the thread of the {@link Applier} calls this, except for the thread-safe methods. A request
- * that arrives while a snapshot is being written is kept, and served after it.
+ * <p>Only the thread of the {@link Applier} calls this, except for the thread-safe methods. A request that arrives
+ * while a snapshot is being written is kept, and served after it.
  */
 final class SnapshotTrigger {
     private static final int MAX_REQUESTS = 1_024;
@@ -167,7 +168,10 @@ final class SnapshotTrigger {
         }
         List<RequestFuture<SnapshotMeta>> waiting = takeRequests();
         Optional<SnapshotMeta> newest = store.newest();
-        if (newest.isPresent() && newest.get().index() >= index) {
+        if (stateMachine instanceof Witness) {
+            schedule.restart(index);
+            fail(waiting, "this node is a witness and has no state; use a full member", null);
+        } else if (newest.isPresent() && newest.get().index() >= index) {
             schedule.restart(index);
             waiting.forEach(future -> future.succeed(newest.get()));
         } else if (index == 0 || term == 0) {

@@ -24,6 +24,7 @@ public final class RaftLog {
     private final TermRuns terms;
     private final EntryTail tail;
     private final long maxTailBytes;
+    private final boolean ofWitness;
     private final EntryWeights weights = new EntryWeights();
     private final @Nullable LogBase startBase;
     private @Nullable SnapshotMeta snapshot;
@@ -42,6 +43,12 @@ public final class RaftLog {
      * @throws IllegalArgumentException if this would remove entries that the state machine has applied
      */
     public RaftLog(Recovered recovered, long maxTailBytes) {
+        this(recovered, maxTailBytes, false);
+    }
+
+    /** Creates the log of a witness or of a full member. */
+    public RaftLog(Recovered recovered, long maxTailBytes, boolean ofWitness) {
+        this.ofWitness = ofWitness;
         LogState log = recovered.log();
         this.terms = new TermRuns(log.firstIndex() - 1, log.prevTerm(), log.terms());
         this.firstIndex = log.firstIndex();
@@ -75,6 +82,11 @@ public final class RaftLog {
     /** Returns the base that the first write must set on the disk, or null if the recovered log is in use. */
     public @Nullable LogBase startBase() {
         return startBase;
+    }
+
+    /** Returns whether this node is a witness, whose snapshots have no state. */
+    public boolean isOfWitness() {
+        return ofWitness;
     }
 
     public long firstIndex() {

@@ -87,6 +87,12 @@ public final class ChangePlan {
         if (voters.isEmpty()) {
             return ChangeRefusal.NO_VOTER_LEFT;
         }
+        SortedSet<NodeId> afterPromotions = new TreeSet<>(voters);
+        afterPromotions.addAll(promotions.keySet());
+        afterPromotions.removeAll(promotions.values());
+        if (Membership.hasWitnessMajority(voters, info) || Membership.hasWitnessMajority(afterPromotions, info)) {
+            return ChangeRefusal.TOO_MANY_WITNESSES;
+        }
         return next().equals(before) ? ChangeRefusal.NOTHING_TO_CHANGE : null;
     }
 
@@ -171,6 +177,9 @@ public final class ChangePlan {
     private @Nullable ChangeRefusal describe(NodeId node, MemberInfo description) {
         if (!isMember(node)) {
             return ChangeRefusal.NOT_A_MEMBER;
+        }
+        if (description.isWitness() != before.infoOf(node).isWitness()) {
+            return ChangeRefusal.WITNESS_IS_PERMANENT;
         }
         long incarnation = before.infoOf(node).incarnation();
         info.put(node, description.withIncarnation(incarnation));

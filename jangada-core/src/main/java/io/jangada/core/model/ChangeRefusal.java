@@ -20,7 +20,9 @@ public enum ChangeRefusal {
     CATCH_UP_FAILED(
             13, "the new member did not catch up in time and stays a learner; promote it when it has caught up"),
     NOTHING_TO_CHANGE(14, "the membership already is as requested"),
-    NO_QUORUM(15, "the leader reaches no majority of the voters; repair the network or the nodes, then try again");
+    NO_QUORUM(15, "the leader reaches no majority of the voters; repair the network or the nodes, then try again"),
+    TOO_MANY_WITNESSES(16, "most voters would be witnesses; add a full member or remove a witness first"),
+    WITNESS_IS_PERMANENT(17, "a member cannot become or cease to be a witness; replace it by a node with a new ID");
 
     private final int code;
     private final String advice;

@@ -5,7 +5,7 @@ package io.jangada.core.model;
  *
  * @param address the address for the transport and the users of the group. The protocol does not interpret it
  * @param priority members with a higher priority are preferred as leaders; with {@link #NEVER_LEADS}, a member stands
- *     for election only on request
+ *     for election only on request. {@link #WITNESS} marks a witness
  * @param incarnation the random number of the member's data folder; 0 while it is unknown. A member with another number
  *     has lost its data
  */
@@ -16,6 +16,9 @@ public record MemberInfo(String address, int priority, long incarnation) {
     /** The priority of a member that votes, but leads only on request. */
     public static final int NEVER_LEADS = -1;
 
+    /** The priority of a witness: a member that votes and stores the log, but has no state. */
+    public static final int WITNESS = -2;
+
     /** The maximum length of an address, in characters. */
     public static final int MAX_ADDRESS = 4_096;
 
@@ -24,14 +27,24 @@ public record MemberInfo(String address, int priority, long incarnation) {
             throw new IllegalArgumentException(
                     "the address has " + address.length() + " characters; use at most " + MAX_ADDRESS);
         }
-        if (priority < NEVER_LEADS) {
-            throw new IllegalArgumentException("priority " + priority + " is invalid; use " + NEVER_LEADS + " or more");
+        if (priority < WITNESS) {
+            throw new IllegalArgumentException(
+                    "priority " + priority + " is invalid; use 0 or more, NEVER_LEADS or WITNESS");
         }
     }
 
     /** Returns the properties of a member with this address and the default priority. */
     public static MemberInfo at(String address) {
         return new MemberInfo(address, 0, 0);
+    }
+
+    /** Returns the properties of a witness with this address. */
+    public static MemberInfo witnessAt(String address) {
+        return new MemberInfo(address, WITNESS, 0);
+    }
+
+    public boolean isWitness() {
+        return priority == WITNESS;
     }
 
     public MemberInfo withIncarnation(long known) {

@@ -63,6 +63,10 @@ public record Membership(
                 throw new IllegalArgumentException("node " + node + " has properties but is not a member");
             }
         }
+        if (hasWitnessMajority(voters, info)) {
+            throw new IllegalArgumentException("most of the voters " + voters
+                    + " are witnesses, which have no state; make at least half of them full members");
+        }
     }
 
     /** Creates a membership without an identity. */
@@ -95,6 +99,15 @@ public record Membership(
     public static Membership ofVoters(Map<NodeId, MemberInfo> voters) {
         return new Membership(
                 List.copyOf(voters.keySet()), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(voters));
+    }
+
+    /** Returns whether the witnesses among these voters are a majority, which no membership allows. */
+    public static boolean hasWitnessMajority(Collection<NodeId> voters, Map<NodeId, MemberInfo> info) {
+        int witnesses = 0;
+        for (NodeId voter : voters) {
+            witnesses += info.getOrDefault(voter, MemberInfo.UNKNOWN).isWitness() ? 1 : 0;
+        }
+        return witnesses > voters.size() / 2;
     }
 
     /** Returns whether this node has a vote, be it among the new or the old voters. */

@@ -9,7 +9,6 @@ import io.jangada.core.config.Timing;
  * to a later one, shows whether they have arrived.
  */
 final class LossCheck {
-    private final Timing timing;
     /** The first round whose response ends the check; 0 if no check is open. */
     private long round;
 

@@ -53,10 +53,10 @@ final class Context {
     /** The current time and the effects of the current step. */
     private record Step(long nowNanos, Effects out) {}
 
-    Context(RaftConfig config, Recovered recovered, long seed, long nowNanos) {
+    Context(RaftConfig config, Recovered recovered, long seed, long nowNanos, boolean witness) {
         this.config = config;
         Recovered usable = LogDamage.usable(recovered);
-        this.log = new RaftLog(usable, config.limits().maxTailBytes());
+        this.log = new RaftLog(usable, config.limits().maxTailBytes(), witness);
         this.writes = new WriteStream(log);
         this.timer = new ElectionTimer(config.timing(), new SplittableRandom(seed));
         this.snapshotReceiver = new SnapshotReceiver(config.self(), log, writes, this::install);
@@ -78,6 +78,9 @@ final class Context {
         this.disk = new DiskMonitor(writes, new DiskSpace(config.freesSpace(), patienceNanos), patienceNanos, nowNanos);
         this.followerLease = new FollowerLease(config, nowNanos);
         this.step = new Step(nowNanos, new Effects());
+        if (isOfWrongKind()) {
+            throw new IllegalArgumentException(wrongKind());
+        }
     }
 
     /** Changes the settings. The length of a lease stays the same. */
@@ -199,6 +202,14 @@ final class Context {
         memberships.compactTo(log.snapshotIndex());
     }
 
+    /** Compacts the log of a witness up to the snapshot of a leader. See {@link WitnessCompaction}. */
+    void compactIfWitness() {
+        if (log.isOfWitness()) {
+            writes.compactTo(Math.min(log.snapshotIndex(), log.applicableIndex()));
+            memberships.compactTo(log.baseIndex());
+        }
+    }
+
     /** Replaces the log and the state machine by a snapshot of a leader. */
     private void install(SnapshotMeta snapshot) {
         damage.resetTo(snapshot);
@@ -251,7 +262,23 @@ final class Context {
                     + " with this data folder: the group knows another incarnation of the node,"
                     + " so the disk was wiped or exchanged. Votes and entries that the node had acknowledged are lost."
                     + " Remove the member from the group, then add a new one with an empty folder");
+        } else if (isOfWrongKind()) {
+            stopped = true;
+            out().stop(wrongKind());
         }
+    }
+
+    /** Returns whether this node and the membership disagree on whether it is a witness. */
+    private boolean isOfWrongKind() {
+        return membership().isMember(self()) && membership().infoOf(self()).isWitness() != log.isOfWitness();
+    }
+
+    private String wrongKind() {
+        return "Cannot run node " + self()
+                + (log.isOfWitness()
+                        ? " as a witness: the membership has it as a full member. Start it with a state machine, or"
+                                + " add a new node with MemberInfo.witnessAt"
+                        : " with a state machine: the membership has it as a witness. Start it with new Witness<>()");
     }
 
     /** Returns whether this node must not take part in the group, because its data folder is not the right one. */

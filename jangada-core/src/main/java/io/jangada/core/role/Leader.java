@@ -34,6 +34,7 @@ final class Leader extends Role {
     private final LeaderProposals proposals;
     private final LeadershipTransfer transfer;
     private final MembershipChanges changes;
+    private final WitnessCompaction witnesses;
     private long intervalNanos;
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
@@ -48,6 +49,7 @@ final class Leader extends Role {
         this.proposals = new LeaderProposals(context, replicator, rounds);
         this.transfer = new LeadershipTransfer(context, replicator, rounds);
         this.changes = new MembershipChanges(context, replicator, rounds);
+        this.witnesses = new WitnessCompaction(context, replicator);
     }
 
     @Override
@@ -90,6 +92,10 @@ final class Leader extends Role {
         // Earlier entries can be committed only together with one of this term (§5.4.2), and so can reads start (§8).
         proposals.append(Entry.noOp(context.log.lastIndex() + 1, context.term()));
         changes.identifyGroup();
+        if (context.log.isOfWitness()) {
+            // A witness leads only to pass its log to a full member, which could not be elected without it.
+            transfer.leave();
+        }
         // The entry announces the leader, so the first heartbeat can wait.
         heartbeatDeadlineNanos = context.now() + intervalNanos;
         maintenanceDeadlineNanos = heartbeatDeadlineNanos;
@@ -145,6 +151,7 @@ final class Leader extends Role {
         maintenanceDeadlineNanos = context.now() + intervalNanos;
         changes.onHeartbeat(acceptsWork());
         transfer.onHeartbeat(changes.isOpen());
+        witnesses.onHeartbeat();
     }
 
     private void sendHeartbeats() {
@@ -236,6 +243,7 @@ final class Leader extends Role {
             rounds.entryAcknowledged(message.from(), message.matchIndex());
         }
         if (replicator.onAppendResponse(message, context.now(), context.out())) {
+            transfer.followerAdvanced();
             advanceCommit();
         }
         transfer.advance();
@@ -271,6 +279,7 @@ final class Leader extends Role {
 
     @Override
     public void onSnapshotResponse(SnapshotResponse message) {
+        witnesses.onResponse(message);
         replicator.onSnapshotResponse(message, context.now(), context.out());
     }
 

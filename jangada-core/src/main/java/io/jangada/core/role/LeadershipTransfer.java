@@ -34,7 +34,7 @@ final class LeadershipTransfer {
     private boolean sentInTerm;
 
     private long leaseUsedUntilNanos;
-    /** True after this leader has been removed from the voters. */
+    /** True if this leader is a witness or has been removed from the voters. */
     private boolean leaving;
 
     private long leaveDeadlineNanos;
@@ -77,7 +77,7 @@ final class LeadershipTransfer {
         if (isOpen()) {
             return TransferOutcome.BUSY;
         }
-        if (!wanted.isNone() && !context.membership().isVoter(wanted)) {
+        if (!wanted.isNone() && (!context.membership().isVoter(wanted) || priorityOf(wanted) == MemberInfo.WITNESS)) {
             return TransferOutcome.BAD_TARGET;
         }
         if (wanted.equals(context.self())) {
@@ -101,18 +101,25 @@ final class LeadershipTransfer {
         return isOpen() || leaving;
     }
 
-    /** Transfers leadership to any voter, because this node has been removed from the voters. */
+    /** Transfers leadership to any voter, because this node is a witness or has been removed from the voters. */
     void leave() {
         leaving = true;
         leaveDeadlineNanos = context.now() + context.config.timing().electionTimeoutMaxNanos();
         begin(NodeId.NONE);
     }
 
+    /** Gives a witness more time, because a follower is catching up. */
+    void followerAdvanced() {
+        if (context.log.isOfWitness()) {
+            leaveDeadlineNanos = context.now() + context.config.timing().electionTimeoutMaxNanos();
+        }
+    }
+
     boolean isLeaving() {
         return leaving;
     }
 
-    /** Returns whether a removed leader must step down, because no voter has taken over in time. */
+    /** Returns whether a leaving leader must step down, because no voter has taken over in time. */
     boolean mustStepDown() {
         return leaving && context.now() - leaveDeadlineNanos >= 0;
     }
@@ -127,7 +134,7 @@ final class LeadershipTransfer {
         NodeId best = NodeId.NONE;
         for (NodeId voter : context.membership().voters()) {
             boolean possible =
-                    !voter.equals(context.self()) && priorityOf(voter) != MemberInfo.NEVER_LEADS && isLive(voter);
+                    !voter.equals(context.self()) && priorityOf(voter) > MemberInfo.NEVER_LEADS && isLive(voter);
             if (possible && (best.isNone() || isBetter(voter, best))) {
                 best = voter;
             }

@@ -78,7 +78,8 @@ abstract sealed class NonLeader extends Role permits Follower, AbstractCandidate
 
     @Override
     public final void onReconfigure(Event.Reconfigure event) {
-        long longer = event.timing().electionTimeoutMinNanos() - context.config.timing().electionTimeoutMinNanos();
+        long longer = event.timing().electionTimeoutMinNanos()
+                - context.config.timing().electionTimeoutMinNanos();
         context.reconfigure(event);
         electionDeadlineNanos += longer;
     }
@@ -95,6 +96,7 @@ abstract sealed class NonLeader extends Role permits Follower, AbstractCandidate
     @Override
     public final void onChunkStaged(Event.ChunkStaged event) {
         context.snapshotReceiver.onStaged(event, context.term(), false, context.out());
+        context.compactIfWitness();
     }
 
     @Override

@@ -25,8 +25,8 @@ public final class Roles {
     /** The last entry that the node has been told to apply. */
     private long lastApplicable;
 
-    public Roles(RaftConfig config, Recovered recovered, long seed, long nowNanos) {
-        this.context = new Context(config, recovered, seed, nowNanos);
+    public Roles(RaftConfig config, Recovered recovered, long seed, long nowNanos, boolean witness) {
+        this.context = new Context(config, recovered, seed, nowNanos, witness);
         this.transitions = new Transitions(context);
         this.gate = new TermGate(context, transitions);
         this.lastApplicable = context.log.commitIndex();

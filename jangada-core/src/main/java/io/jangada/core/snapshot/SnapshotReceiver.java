@@ -44,7 +44,7 @@ public final class SnapshotReceiver {
         }
         if (contradictsCommitted(snapshot)) {
             respond(request, SnapshotOutcome.REJECTED, 0, writes.hardStateSequence(), out);
-        } else if (log.matches(snapshot.index(), snapshot.term())) {
+        } else if (log.matches(snapshot.index(), snapshot.term()) && !compactsWitness(snapshot)) {
             // The log already has all its entries. They are committed, because a snapshot covers them.
             log.commitTo(snapshot.index());
             respond(request, SnapshotOutcome.NOT_NEEDED, 0, writes.hardStateSequence(), out);
@@ -52,6 +52,11 @@ public final class SnapshotReceiver {
             staging++;
             out.stageChunk(request);
         }
+    }
+
+    /** A witness takes no snapshots, so it needs one of the leader to compact entries that it has. */
+    private boolean compactsWitness(SnapshotMeta snapshot) {
+        return log.isOfWitness() && snapshot.index() > log.snapshotIndex();
     }
 
     private static boolean wellFormed(SnapshotRequest request) {

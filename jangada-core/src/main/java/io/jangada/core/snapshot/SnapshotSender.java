@@ -102,6 +102,9 @@ public final class SnapshotSender {
     }
 
     private void query(SnapshotSource source, long nowNanos, Effects out) {
+        if (source.log().isOfWitness()) {
+            return; // Its snapshots have no state. The follower waits for another leader.
+        }
         SnapshotMeta current = snapshot;
         // A started transfer continues even if a newer snapshot exists, as long as entries can follow the old one.
         if (current == null || offset == 0 || !source.reachesLog(current)) {

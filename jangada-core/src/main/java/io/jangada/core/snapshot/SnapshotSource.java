@@ -32,7 +32,6 @@ public final class SnapshotSource {
         return term;
     }
 
-
     /**
      * Returns whether a follower that needs this entry next gets a snapshot.
      *
@@ -48,7 +47,7 @@ public final class SnapshotSource {
             return true;
         }
         SnapshotMeta newest = log.snapshot();
-        if (newest == null || newest.index() < nextIndex || newest.index() <= rejectedIndex) {
+        if (newest == null || log.isOfWitness() || newest.index() < nextIndex || newest.index() <= rejectedIndex) {
             return false;
         }
         long average = log.averageWeight();

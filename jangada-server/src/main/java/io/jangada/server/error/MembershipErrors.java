@@ -28,6 +28,8 @@ public final class MembershipErrors {
                     NO_QUORUM,
                     TOO_LARGE,
                     CATCH_UP_FAILED,
+                    TOO_MANY_WITNESSES,
+                    WITNESS_IS_PERMANENT,
                     NOTHING_TO_CHANGE -> explained(reason);
         };
     }
@@ -54,6 +56,8 @@ public final class MembershipErrors {
                     NO_VOTER_LEFT,
                     TOO_LARGE,
                     CATCH_UP_FAILED,
+                    TOO_MANY_WITNESSES,
+                    WITNESS_IS_PERMANENT,
                     NOTHING_TO_CHANGE -> false;
         };
     }
