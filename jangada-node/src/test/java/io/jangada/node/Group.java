@@ -3,6 +3,8 @@ package io.jangada.node;
 import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.Witness;
+import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
@@ -11,6 +13,7 @@ import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
@@ -27,8 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group of nodes that a test steps in virtual time, over a network without delay. */
@@ -142,6 +148,12 @@ final class Group {
     private final Setup setup;
     private long runs;
     final Map<NodeId, RecordingMachine> machines = new HashMap<>();
+    /** Creates the state machine for each start of the nodes that have no {@link RecordingMachine}. */
+    final Map<NodeId, Supplier<StateMachine<String>>> otherMachines = new HashMap<>();
+
+    /** The milliseconds by which the time of day on a node is ahead. */
+    final Map<NodeId, Long> skewMillis = new HashMap<>();
+
     final Set<NodeId> cutOff = new HashSet<>();
     /** Paused nodes: their workers do not run, and messages wait in their inboxes. */
     final Set<NodeId> paused = new HashSet<>();
@@ -161,12 +173,22 @@ final class Group {
     }
 
     Group(Setup setup) {
+        this(setup, 0);
+    }
+
+    /** Creates a group whose last members are witnesses. */
+    Group(Setup setup, int witnesses) {
         this.setup = setup;
         List<NodeId> ids = new ArrayList<>();
         for (int i = 1; i <= setup.size(); i++) {
             ids.add(NodeId.of(i));
         }
-        membership = Membership.ofVoters(ids);
+        SortedMap<NodeId, MemberInfo> info = new TreeMap<>();
+        for (NodeId id : ids.subList(ids.size() - witnesses, ids.size())) {
+            info.put(id, MemberInfo.witnessAt(""));
+            otherMachines.put(id, Witness::new);
+        }
+        membership = new Membership(ids, List.of(), List.of(), new TreeMap<>(), info);
         ids.forEach(this::add);
     }
 
@@ -185,7 +207,8 @@ final class Group {
         RaftConfig raft = new RaftConfig(
                 id, start, Timing.DEFAULT, Limits.DEFAULT, new SnapshotLimits(10, 64, 100 << 20), options);
         NodeConfig config = NodeConfig.of(raft).withSnapshots(setup.snapshots());
-        nodes.put(id, LocalNode.assemble(config, ports(id), machine(id), ++runs));
+        StateMachine<String> machine = otherMachines.getOrDefault(id, () -> machine(id)).get();
+        nodes.put(id, LocalNode.assemble(config, ports(id), machine, ++runs));
     }
 
     /** Restarts a node with the contents of its disk. A state machine without a store of its own starts empty. */
@@ -203,7 +226,17 @@ final class Group {
         if (storage == null) {
             throw new IllegalStateException("no storage for " + id);
         }
-        return new LocalNode.Ports(storage, snapshots(id), transportOf(id), () -> nowNanos);
+        return new LocalNode.Ports(storage, snapshots(id), transportOf(id), new Clock() {
+            @Override
+            public long nanoTime() {
+                return nowNanos;
+            }
+
+            @Override
+            public long epochMillis() {
+                return nowNanos / MILLISECOND + skewMillis.getOrDefault(id, 0L);
+            }
+        });
     }
 
     private Transport transportOf(NodeId id) {
@@ -292,9 +325,13 @@ final class Group {
 
     /** Reports to each node a connection to every other node, with its incarnation. */
     void connectAll() {
+        connectAll(false);
+    }
+
+    void connectAll(boolean readsIdentity) {
         receivers.forEach((id, receiver) -> nodes.keySet().forEach(peer -> {
             if (!peer.equals(id)) {
-                receiver.peerConnected(peer, incarnations.getOrDefault(peer, 0L));
+                receiver.peerConnected(peer, incarnations.getOrDefault(peer, 0L), readsIdentity);
             }
         }));
     }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.Membership;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -209,5 +212,45 @@ final class StateMachineSimulatorTest {
                         .run())
                 .hasMessageContaining("cannot apply entry ")
                 .hasCause(thrown);
+    }
+
+    private static final class CountsBatches extends Counter implements BatchingStateMachine<Long> {
+        @Override
+        public List<Long> applyAll(List<Entry> batch) {
+            commands++;
+            return batch.stream().map(Entry::index).toList();
+        }
+    }
+
+    private static final class UsesTheClockForMembers extends Counter {
+        @Override
+        public void membershipApplied(long index, long term, Membership membership) {
+            commands = System.nanoTime();
+        }
+    }
+
+    private static final class ForgetsItsTimer extends Counter {
+        private long dueMillis;
+
+        @Override
+        public long nextTimerMillis() {
+            return dueMillis;
+        }
+
+        @Override
+        public void timeReached(long index, long term, long epochMillis) {
+            commands = dueMillis;
+            dueMillis = epochMillis + 1_000;
+        }
+    }
+
+    @Test
+    void batchesMembershipsAndTimersAreChecked() {
+        List<Supplier<Counter>> bugs = List.of(CountsBatches::new, UsesTheClockForMembers::new, ForgetsItsTimer::new);
+        for (Supplier<Counter> bug : bugs) {
+            assertThatThrownBy(() -> StateMachineSimulator.of(bug, random -> new byte[] {1})
+                            .run(1, 20))
+                    .hasMessageContaining("the states differ");
+        }
     }
 }

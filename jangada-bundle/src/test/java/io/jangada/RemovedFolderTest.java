@@ -1,0 +1,62 @@
+package io.jangada;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.NodeEvent;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A removed node that starts again with its folder, over TCP. */
+@Timeout(120)
+class RemovedFolderTest {
+    private final Path folder;
+    private final List<String> addresses = FreeAddresses.take(2);
+
+    RemovedFolderTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+    }
+
+    private Jangada<String> builder(int id) {
+        return Jangada.builder(new Lines())
+                .self(NodeId.of(id), addresses.get(id - 1))
+                .directory(folder.resolve("node" + id))
+                .requestTimeout(Duration.ofSeconds(60));
+    }
+
+    private static void change(RaftNode<String> node, MembershipStep step) throws Exception {
+        node.changeMembership(MembershipChange.of(step), Duration.ofSeconds(60)).get();
+    }
+
+    @Test
+    void itLearnsOfARemovalDuringItsAbsence() throws Exception {
+        try (RaftNode<String> stays = builder(1).start()) {
+            try (RaftNode<String> leaves = builder(2).join().start()) {
+                stays.readBarrier().get();
+                change(stays, new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.at(addresses.get(1))));
+                leaves.readBarrier().get();
+            }
+            change(stays, new MembershipStep.Remove(NodeId.of(2)));
+        }
+        try (RaftNode<String> leaves = builder(2).join().stopWhenRemoved(true).start()) {
+            CompletableFuture<NodeEvent> closed = new CompletableFuture<>();
+            leaves.observe(NodeEvent.HealthChanged.class, closed::complete);
+            try (RaftNode<String> stays = builder(1).start()) {
+                assertThat(closed.get()).isEqualTo(new NodeEvent.HealthChanged(NodeStatus.Health.CLOSED, null));
+                assertThat(leaves.status().removed()).isTrue();
+                assertThat(stays.status().removed()).isFalse();
+            }
+        }
+    }
+}
