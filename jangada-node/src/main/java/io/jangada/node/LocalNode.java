@@ -13,12 +13,10 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
-import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
-import io.jangada.core.message.Message;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
@@ -75,7 +73,9 @@ public final class LocalNode<R> implements CommandIntake<R> {
         this.inbox = new Inbox<>(initial.inboxCapacity());
         this.config = new CurrentConfig(initial, inbox::reconfigured);
         Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine);
-        Raft raft = stateMachine instanceof Witness ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime()) : Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());
+        Raft raft = stateMachine instanceof Witness
+                ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime())
+                : Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());
         // If the log is damaged, this is less than the state machine has applied.
         long startIndex = raft.status().commitIndex();
         Monitor monitor = new Monitor(new Observers(callbacks), new Meters(clock));
@@ -106,7 +106,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
         node.loop.connectToMembers();
-        ports.transport().register(config.group(), node.receiver());
+        ports.transport().register(config.group(), new InboxReceiver(node.inbox));
         return node;
     }
 
@@ -135,32 +135,6 @@ public final class LocalNode<R> implements CommandIntake<R> {
     public LocalNode<R> start(WorkerPool pool) {
         lifecycle.startOn(pool);
         return this;
-    }
-
-    private MessageReceiver receiver() {
-        return new MessageReceiver() {
-            @Override
-            public void receive(Message message) {
-                inbox.receive(message);
-            }
-
-            @Override
-            public void peerConnected(NodeId peer, long incarnation) {
-                peerConnected(peer, incarnation, false);
-            }
-
-            @Override
-            public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
-                inbox.connected(peer, incarnation, readsIdentity);
-            }
-
-            @Override
-            public void notSent(Message message) {
-                if (Redelivery.isRequestOrAnswer(message)) {
-                    inbox.notSent(message);
-                }
-            }
-        };
     }
 
     @Override
@@ -284,7 +258,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
         requireNonNull(level, "level");
         Request.Read<Q> read =
                 new Request.Read<>(level, requireNonNull(query, "query"), deadlineNanos(config.requestTimeout()));
-        submit(read, () -> level instanceof ReadLevel.Local && !workers.applier().isWitness() ? readLocally(read) : inbox.offer(read));
+        boolean local = level instanceof ReadLevel.Local && !workers.applier().isWitness();
+        submit(read, () -> local ? readLocally(read) : inbox.offer(read));
         return read.future;
     }
 

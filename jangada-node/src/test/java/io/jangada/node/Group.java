@@ -162,7 +162,7 @@ final class Group {
     /** The messages that the transport reports as not sent. */
     Predicate<Message> notSent = message -> false;
 
-    private final Map<NodeId, MessageReceiver> receivers = new HashMap<>();
+    final Map<NodeId, MessageReceiver> receivers = new HashMap<>();
     private final Deque<Message> network = new ArrayDeque<>();
     long nowNanos = 1_000 * MILLISECOND;
     /** The number of messages that were not lost. */
@@ -207,7 +207,8 @@ final class Group {
         RaftConfig raft = new RaftConfig(
                 id, start, Timing.DEFAULT, Limits.DEFAULT, new SnapshotLimits(10, 64, 100 << 20), options);
         NodeConfig config = NodeConfig.of(raft).withSnapshots(setup.snapshots());
-        StateMachine<String> machine = otherMachines.getOrDefault(id, () -> machine(id)).get();
+        StateMachine<String> machine =
+                otherMachines.getOrDefault(id, () -> machine(id)).get();
         nodes.put(id, LocalNode.assemble(config, ports(id), machine, ++runs));
     }
 

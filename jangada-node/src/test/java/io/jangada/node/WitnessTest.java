@@ -1,10 +1,12 @@
 package io.jangada.node;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.Witness;
+import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.config.Options;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.MemberInfo;
@@ -46,7 +48,8 @@ class WitnessTest {
     }
 
     private CompletableFuture<MembershipAt> change(MembershipStep... steps) {
-        CompletableFuture<MembershipAt> changed = leader.changeMembership(MembershipChange.of(steps), Duration.ofSeconds(5));
+        CompletableFuture<MembershipAt> changed =
+                leader.changeMembership(MembershipChange.of(steps), Duration.ofSeconds(5));
         group.pass(1_000);
         return changed;
     }
@@ -81,7 +84,8 @@ class WitnessTest {
         commitFifty();
         group.otherMachines.put(NEW, Witness::new);
         group.add(NEW);
-        assertThat(change(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), WITNESS))).isCompleted();
+        assertThat(change(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), WITNESS)))
+                .isCompleted();
         group.cutOff.add(second);
         commitFifty();
         assertThat(pieces).anyMatch(piece -> piece.to().equals(NEW)).allMatch(piece -> piece.chunk().length == 0);
@@ -91,7 +95,8 @@ class WitnessTest {
     void itSendsNoSnapshotToAMemberThatNeedsOne() {
         commitFifty();
         group.cutOff.add(second);
-        assertThat(change(new MembershipStep.AddLearner(NEW, MemberInfo.UNKNOWN))).isCompleted();
+        assertThat(change(new MembershipStep.AddLearner(NEW, MemberInfo.UNKNOWN)))
+                .isCompleted();
         group.cutOff.clear();
         group.cutOff.add(first);
         group.add(NEW);
@@ -105,7 +110,11 @@ class WitnessTest {
     void itRejectsRequestsForTheState() {
         commitFifty();
         LocalNode<String> node = group.node(3);
-        List<CompletableFuture<?>> requests = List.of(node.propose(Group.bytes("a")), node.readBarrier(), node.read(ReadLevel.LOCAL, () -> 1), node.takeSnapshot());
+        List<CompletableFuture<?>> requests = List.of(
+                node.propose(Group.bytes("a")),
+                node.readBarrier(),
+                node.read(ReadLevel.LOCAL, () -> 1),
+                node.takeSnapshot());
         CompletableFuture<NodeId> transfer = leader.transferLeadership(WITNESS, Duration.ofSeconds(1));
         group.settle();
         requests.forEach(request -> assertThat(Outcome.failureOf(request)).hasMessageContaining("is a witness"));
@@ -115,14 +124,17 @@ class WitnessTest {
     @Test
     void witnessesAreNeverAMajority() {
         String why = "most voters would be witnesses";
-        assertThat(Outcome.failureOf(change(new MembershipStep.Remove(first), new MembershipStep.Demote(second)))).hasMessageContaining(why);
-        assertThat(Outcome.failureOf(change(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), second)))).hasMessageContaining(why);
+        assertThat(Outcome.failureOf(change(new MembershipStep.Remove(first), new MembershipStep.Demote(second))))
+                .hasMessageContaining(why);
+        assertThat(Outcome.failureOf(change(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), second))))
+                .hasMessageContaining(why);
         assertThatThrownBy(() -> new Group(Group.Setup.of(3), 2)).hasMessageContaining("are witnesses");
     }
 
     @Test
     void aMemberKeepsItsKind() {
-        assertThat(Outcome.failureOf(change(new MembershipStep.Describe(WITNESS, MemberInfo.UNKNOWN)))).hasMessageContaining("cease to be a witness");
+        assertThat(Outcome.failureOf(change(new MembershipStep.Describe(WITNESS, MemberInfo.UNKNOWN))))
+                .hasMessageContaining("cease to be a witness");
         group.otherMachines.remove(WITNESS);
         assertThatThrownBy(() -> group.restart(WITNESS)).hasMessageContaining("has it as a witness");
         group.otherMachines.put(second, Witness::new);
@@ -138,5 +150,22 @@ class WitnessTest {
         assertThat(node.status().failure()).hasMessageContaining("has it as a full member");
         group.otherMachines.remove(NEW);
         assertThatThrownBy(() -> group.restart(NEW)).hasMessageContaining("a witness has written it");
+    }
+
+    @Test
+    void theFirstOneIsRejectedWhileAMemberIsTooOld() {
+        assertThat(change(new MembershipStep.Remove(WITNESS))).isCompleted();
+        MembershipStep add = new MembershipStep.AddLearner(NEW, MemberInfo.witnessAt(""));
+        requireNonNull(group.receivers.get(second)).peerReadsWitnesses(first, false);
+        CompletableFuture<?> forwarded =
+                group.node(second.value()).changeMembership(MembershipChange.of(add), Duration.ofSeconds(1));
+        group.settle();
+        assertThat(Outcome.failureOf(forwarded)).hasMessageContaining("version without witnesses");
+
+        MessageReceiver receiver = requireNonNull(group.receivers.get(first));
+        receiver.peerReadsWitnesses(second, false);
+        assertThat(Outcome.failureOf(change(add))).hasMessageContaining("version without witnesses");
+        receiver.peerReadsWitnesses(second, true);
+        assertThat(change(add)).isCompleted();
     }
 }

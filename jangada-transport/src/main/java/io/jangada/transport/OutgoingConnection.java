@@ -48,6 +48,8 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     /** The group identities of the peer; null if its version does not know them. */
     private @Nullable GroupIdentities peerGroups;
 
+    private boolean peerReadsWitnesses;
+
     private String end = "closed by the peer";
 
     OutgoingConnection(Greeting greeting, TransportContext context, Events events) {
@@ -69,6 +71,10 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     /** Returns the incarnation of the peer, or 0 if it has not reported one. */
     long peerIncarnation() {
         return peerIncarnation;
+    }
+
+    boolean peerReadsWitnesses() {
+        return peerReadsWitnesses;
     }
 
     /** Returns whether the peer can read a membership with a group identity. */
@@ -170,6 +176,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         }
         peerIncarnation = reply.incarnation();
         peerGroups = GroupIdentities.ofText(reply.text());
+        peerReadsWitnesses = GroupIdentities.announcesWitnesses(reply.text());
         String reasonToClose = reasonToClose();
         if (reasonToClose != null) {
             end(ctx, reasonToClose);

@@ -94,8 +94,7 @@ final class PeerLink implements Dialer.Events {
     /** Reports a connection to a receiver once, even if it is registered while the connection becomes ready. */
     private void inform(MessageReceiver receiver, OutgoingConnection connection) {
         if (informed.add(receiver)) {
-            context.receivers()
-                    .peerConnected(receiver, peer, connection.peerIncarnation(), connection.peerReadsIdentities());
+            context.receivers().peerConnected(receiver, peer, connection);
         }
     }
 

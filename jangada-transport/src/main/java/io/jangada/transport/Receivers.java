@@ -54,9 +54,10 @@ final class Receivers {
         return byGroup.values();
     }
 
-    void peerConnected(MessageReceiver receiver, NodeId peer, long incarnation, boolean readsIdentity) {
+    void peerConnected(MessageReceiver receiver, NodeId peer, OutgoingConnection connection) {
         try {
-            receiver.peerConnected(peer, incarnation, readsIdentity);
+            receiver.peerReadsWitnesses(peer, connection.peerReadsWitnesses());
+            receiver.peerConnected(peer, connection.peerIncarnation(), connection.peerReadsIdentities());
         } catch (RuntimeException e) {
             failed("new connection to node " + peer, e);
         }

@@ -12,6 +12,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
+import io.jangada.transport.wire.GroupIdentities;
 import io.jangada.transport.wire.RefusalReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,6 +81,19 @@ class OutgoingConnectionTest {
         assertThat(greeting.address()).startsWith("127.0.0.1:");
         assertThat(greeting).isEqualTo(new Greeting(0, Net.CLUSTER, N1, N2, 0, greeting.address()));
         return peer;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theAnswerShowsWhetherAPeerReadsWitnesses(boolean current) throws Exception {
+        try (TcpTransport node = start();
+                RawPeer peer = accept()) {
+            String text = current ? new GroupIdentities(Map.of()).toText() : "groups 1=7";
+            peer.send(new GreetingAnswer(3, 0, 0, text).encode());
+            assertThat(receiver.nextConnected()).isEqualTo(N2);
+            assertThat(receiver.readWitnesses.contains(N2)).isEqualTo(current);
+            assertThat(node.stats().connectFailures()).isZero();
+        }
     }
 
     @Test

@@ -19,6 +19,8 @@ final class Recorder implements MessageReceiver {
 
     private final Set<NodeId> readIdentities = ConcurrentHashMap.newKeySet();
 
+    final Set<NodeId> readWitnesses = ConcurrentHashMap.newKeySet();
+
     /** A connected peer with its incarnation. */
     record Connected(NodeId peer, long incarnation) {}
 
@@ -38,6 +40,13 @@ final class Recorder implements MessageReceiver {
             readIdentities.add(peer);
         }
         peerConnected(peer, incarnation);
+    }
+
+    @Override
+    public void peerReadsWitnesses(NodeId peer, boolean reads) {
+        if (reads) {
+            readWitnesses.add(peer);
+        }
     }
 
     @Override

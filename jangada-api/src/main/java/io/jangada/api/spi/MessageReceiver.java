@@ -33,4 +33,10 @@ public interface MessageReceiver {
      * {@link Transport#send}.
      */
     default void notSent(Message message) {}
+
+    /**
+     * Reports whether the version of a peer can read a membership with witnesses. Called before {@code peerConnected}.
+     * If a transport never calls this, the node assumes that all peers can.
+     */
+    default void peerReadsWitnesses(NodeId peer, boolean reads) {}
 }

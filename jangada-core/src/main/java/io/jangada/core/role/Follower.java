@@ -25,6 +25,7 @@ import io.jangada.core.model.RoleName;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;
+import java.util.List;
 
 /**
  * Replicates the log of a leader and forwards client requests to it. If it hears from no leader for an election
@@ -238,6 +239,8 @@ final class Follower extends NonLeader {
     public void onChangeMembership(Event.ChangeMembership event) {
         if (leader.isNone()) {
             super.onChangeMembership(event);
+        } else if (context.incarnations.isTooEarly(event.change(), context.membership(), List.of(leader))) {
+            context.out().changeRefused(event.requestId(), ChangeRefusal.MEMBER_TOO_OLD);
         } else if (context.config.options().forwardProposals()) {
             context.out()
                     .send(new ChangeRequest(context.self(), leader, context.term(), event.requestId(), event.change()));

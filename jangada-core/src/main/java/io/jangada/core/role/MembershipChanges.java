@@ -119,6 +119,9 @@ final class MembershipChanges {
 
     /** Returns why a valid change would make the group unavailable, or null. */
     private @Nullable ChangeRefusal risk(Membership next, MembershipChange change) {
+        if (context.incarnations.isTooEarly(change, context.membership(), context.others())) {
+            return ChangeRefusal.MEMBER_TOO_OLD;
+        }
         for (MembershipStep step : change.steps()) {
             if (step instanceof MembershipStep.Promote && !hasCaughtUp(step.node()) && !hasWholeLog(step.node())) {
                 return ChangeRefusal.LEARNER_BEHIND;

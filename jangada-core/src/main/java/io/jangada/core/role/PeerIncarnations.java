@@ -2,9 +2,14 @@ package io.jangada.core.role;
 
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Event;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +26,37 @@ final class PeerIncarnations {
     private final SortedMap<NodeId, Long> connected = new TreeMap<>();
     /** The nodes whose software can read the identity of a group. */
     private final Set<NodeId> readIdentities = new HashSet<>();
+
+    private final Map<NodeId, Boolean> readWitnesses = new HashMap<>();
+
+    void versionReported(Event.PeerVersion event) {
+        readWitnesses.put(event.peer(), event.readsWitnesses());
+    }
+
+    /** Returns whether a change adds the first witness, although one of these peers may be unable to read that. */
+    boolean isTooEarly(MembershipChange change, Membership current, List<NodeId> peers) {
+        boolean addsFirst = false;
+        for (MembershipStep step : change.steps()) {
+            addsFirst |= addsWitness(step);
+        }
+        for (MemberInfo info : current.info().values()) {
+            addsFirst &= !info.isWitness();
+        }
+        for (NodeId peer : peers) {
+            if (!readWitnesses.getOrDefault(peer, readWitnesses.isEmpty())) {
+                return addsFirst;
+            }
+        }
+        return false;
+    }
+
+    private static boolean addsWitness(MembershipStep step) {
+        return (step instanceof MembershipStep.AddVoter voter && voter.info().isWitness())
+                || (step instanceof MembershipStep.AddLearner learner
+                        && learner.info().isWitness())
+                || (step instanceof MembershipStep.Replace replace
+                        && replace.info().isWitness());
+    }
 
     /** Records a connection. Returns whether the node has another incarnation than before. */
     boolean connected(Event.PeerConnected event) {

@@ -60,6 +60,11 @@ abstract sealed class Role implements EventHandler, MessageHandler permits NonLe
     public final void onSpace(Event.Space event) {}
 
     @Override
+    public final void onPeerVersion(Event.PeerVersion event) {
+        context.incarnations.versionReported(event);
+    }
+
+    @Override
     public final void onSnapshotTaken(Event.SnapshotTaken event) {
         context.snapshotTaken(event.snapshot(), event.largeBefore());
     }

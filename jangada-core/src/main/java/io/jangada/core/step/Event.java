@@ -243,4 +243,12 @@ public sealed interface Event {
             handler.onReconfigure(this);
         }
     }
+
+    /** Reports whether a peer can read a membership with witnesses. */
+    record PeerVersion(NodeId peer, boolean readsWitnesses) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onPeerVersion(this);
+        }
+    }
 }

@@ -38,4 +38,6 @@ public interface EventHandler {
     default void onAppendTime(Event.AppendTime event) {}
 
     default void onReconfigure(Event.Reconfigure event) {}
+
+    default void onPeerVersion(Event.PeerVersion event) {}
 }

@@ -28,6 +28,7 @@ public final class MembershipErrors {
                     NO_QUORUM,
                     TOO_LARGE,
                     CATCH_UP_FAILED,
+                    MEMBER_TOO_OLD,
                     TOO_MANY_WITNESSES,
                     WITNESS_IS_PERMANENT,
                     NOTHING_TO_CHANGE -> explained(reason);
@@ -56,6 +57,7 @@ public final class MembershipErrors {
                     NO_VOTER_LEFT,
                     TOO_LARGE,
                     CATCH_UP_FAILED,
+                    MEMBER_TOO_OLD,
                     TOO_MANY_WITNESSES,
                     WITNESS_IS_PERMANENT,
                     NOTHING_TO_CHANGE -> false;

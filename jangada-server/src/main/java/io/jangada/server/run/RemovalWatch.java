@@ -48,9 +48,10 @@ final class RemovalWatch {
     private boolean removed() {
         NodeStatus status = node.status();
         MembershipAt now = status.raft().membership();
-        return !now.membership().isNone()
-                && !now.membership().isMember(self)
-                && status.raft().commitIndex() >= now.index();
+        return status.removed()
+                || (!now.membership().isNone()
+                        && !now.membership().isMember(self)
+                        && status.raft().commitIndex() >= now.index());
     }
 
     private void report() {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupIdentities(Map<GroupId, Long> known) {
     private static final String PREFIX = "groups";
+    private static final String WITH_WITNESSES = PREFIX + " witnesses";
     private static final Pattern GROUP = Pattern.compile(" ([0-9a-f]{1,16})=([0-9a-f]{1,16})");
 
     public GroupIdentities {
@@ -25,13 +26,18 @@ public record GroupIdentities(Map<GroupId, Long> known) {
 
     /** Returns the text with as many groups as fit into an answer. */
     public String toText() {
-        StringBuilder text = new StringBuilder(PREFIX);
+        StringBuilder text = new StringBuilder(WITH_WITNESSES);
         known.entrySet().stream()
                 .map(group -> " " + Long.toHexString(group.getKey().value()) + "=" + Long.toHexString(group.getValue()))
                 .sorted()
                 .filter(next -> text.length() + next.length() <= GreetingAnswer.MAX_TEXT_BYTES)
                 .forEachOrdered(text::append);
         return text.toString();
+    }
+
+    /** Returns whether the sender of this text can read a membership with witnesses. */
+    public static boolean announcesWitnesses(String text) {
+        return text.startsWith(WITH_WITNESSES);
     }
 
     /** Parses the text. Returns null if the node does not know group identities. */

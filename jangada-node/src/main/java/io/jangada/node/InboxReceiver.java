@@ -1,0 +1,36 @@
+package io.jangada.node;
+
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Event;
+
+/** Passes the calls of the transport to the inbox of a node. */
+record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
+    @Override
+    public void receive(Message message) {
+        inbox.receive(message);
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation) {
+        peerConnected(peer, incarnation, false);
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
+        inbox.connected(peer, incarnation, readsIdentity);
+    }
+
+    @Override
+    public void peerReadsWitnesses(NodeId peer, boolean reads) {
+        inbox.event(new Event.PeerVersion(peer, reads));
+    }
+
+    @Override
+    public void notSent(Message message) {
+        if (Redelivery.isRequestOrAnswer(message)) {
+            inbox.notSent(message);
+        }
+    }
+}
