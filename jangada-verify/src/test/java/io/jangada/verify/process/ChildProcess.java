@@ -1,5 +1,7 @@
 package io.jangada.verify.process;
 
+import java.nio.charset.StandardCharsets;
+
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,10 +136,12 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Returns the output so far. */
+    /** Returns the output so far, without a last line that the process is still writing. */
     public String log() {
+        boolean writes = process.isAlive();
         try {
-            return Files.exists(log) ? Files.readString(log) : "";
+            String text = Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "";
+            return writes ? text.substring(0, text.lastIndexOf('\n') + 1) : text;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
