@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * @param callBytes the memory for calls in progress: their headers, and the objects of the server for them
  * @param handshake the time in which a new connection must finish the TLS handshake
  * @param request the time in which a client must send a whole request, after its first byte
+ * @param floodPercent the part of their time in which event loops read floods while other clients are active
  */
-public record ClientLimits(int connections, long callBytes, Duration handshake, Duration request) {
+public record ClientLimits(int connections, long callBytes, Duration handshake, Duration request, int floodPercent) {
     /** The memory that a connection with TLS needs at least. */
     private static final long CONNECTION_BYTES = 64 << 10;
 
@@ -26,10 +27,10 @@ public record ClientLimits(int connections, long callBytes, Duration handshake, 
     private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
 
     /** Returns limits for the memory of this JVM. Half of the file handles are left for the store. */
-    public static ClientLimits ofThisMachine() {
+    public static ClientLimits ofThisMachine(int floodPercent) {
         long heapBytes = Runtime.getRuntime().maxMemory();
         long connections = Math.min(heapBytes / CONNECTION_BYTES, fileHandles() / 2);
-        return new ClientLimits((int) Math.min(connections, Integer.MAX_VALUE), heapBytes / 4, HANDSHAKE, REQUEST);
+        return new ClientLimits((int) Math.min(connections, Integer.MAX_VALUE), heapBytes / 4, HANDSHAKE, REQUEST, floodPercent);
     }
 
     private static long fileHandles() {

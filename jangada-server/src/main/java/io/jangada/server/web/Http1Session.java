@@ -35,6 +35,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
 
     private final Routes routes;
     private final Sessions sessions;
+    private final PacedInput input;
     private final RequestTimer timer;
     private final Queue<HttpObject> waiting = new ArrayDeque<>();
     private @Nullable ChannelHandlerContext context;
@@ -48,6 +49,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
     Http1Session(ClientConnection connection, RequestTimer timer) {
         this.routes = connection.routes();
         this.sessions = connection.sessions();
+        this.input = connection.input();
         this.timer = timer;
     }
 
@@ -67,12 +69,13 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
 
     @Override
     public void channelRead(ChannelHandlerContext channel, Object message) {
+if (message instanceof HttpRequest) { input.countRequest(); } else { input.countMessage(); }
         if (!(message instanceof HttpObject part)) {
             ReferenceCountUtil.release(message);
         } else if (received && current != null) {
             waiting.add(part);
             if (waiting.size() > MAX_WAITING_PARTS) {
-                channel.channel().config().setAutoRead(false);
+                input.setSuspended(true);
             }
         } else {
             handle(part);
@@ -151,7 +154,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
             handle(waiting.remove());
         }
         if (waiting.isEmpty()) {
-            context().channel().config().setAutoRead(true);
+            input.setSuspended(false);
         }
     }
 

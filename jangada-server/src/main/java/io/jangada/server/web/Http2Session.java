@@ -170,7 +170,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
         super.channelReadComplete(channel);
         ChannelOutboundBuffer unsent = channel.channel().unsafe().outboundBuffer();
         if (unsent != null && unsent.totalPendingWriteBytes() > MAX_UNSENT_BYTES) {
-            channel.channel().config().setAutoRead(false);
+            client.input().setSuspended(true);
         }
     }
 
@@ -178,7 +178,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext channel) throws Exception {
         if (channel.channel().isWritable()) {
-            channel.channel().config().setAutoRead(true);
+            client.input().setSuspended(false);
         }
         super.channelWritabilityChanged(channel);
     }
@@ -330,6 +330,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
         /** The first frame of a client contains its settings. */
         @Override
         public void onSettingsRead(ChannelHandlerContext channel, Http2Settings settings) {
+client.input().countMessage();
             RequestTimer timer = channel.pipeline().get(RequestTimer.class);
             if (timer != null) {
                 channel.pipeline().remove(timer);
@@ -337,8 +338,14 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
         }
 
         @Override
+        public void onPingRead(ChannelHandlerContext unused, long data) {
+            client.input().countMessage();
+        }
+
+        @Override
         public void onHeadersRead(
                 ChannelHandlerContext unused, int streamId, Http2Headers headers, int padding, boolean last) {
+client.input().countRequest();
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             if (exchange == null) {
@@ -372,6 +379,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
 
         @Override
         public int onDataRead(ChannelHandlerContext unused, int streamId, ByteBuf data, int padding, boolean last) {
+client.input().countMessage();
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             int processed = data.readableBytes();

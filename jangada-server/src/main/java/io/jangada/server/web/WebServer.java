@@ -49,6 +49,7 @@ public final class WebServer implements AutoCloseable {
         WebServer server = new WebServer();
         ConnectionLimit connections = new ConnectionLimit(limits.connections());
         AddressShares callBytes = new AddressShares(limits.callBytes());
+        FloodControl floods = new FloodControl(limits.floodPercent());
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
                 .channel(usesEpoll(eventLoops) ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
@@ -71,6 +72,7 @@ public final class WebServer implements AutoCloseable {
                                         routes,
                                         server.sessions,
                                         new CallMemory(callBytes, addressOf(channel)),
+floods.connected(addressOf(channel), channel.eventLoop()),
                                         limits.request())))
                         .bind(address.address())
                         .sync()
@@ -119,7 +121,8 @@ public final class WebServer implements AutoCloseable {
                         .get(SslHandler.class)
                         .setHandshakeTimeoutMillis(limits.handshake().toMillis());
             }
-            channel.pipeline().addLast(new RequestTimer(limits.request()), new ProtocolDetector(parts.apply(channel)));
+            ClientConnection client = parts.apply(channel);
+channel.pipeline().addLast(client.input(), new RequestTimer(limits.request()), new ProtocolDetector(client));
         }
     }
 

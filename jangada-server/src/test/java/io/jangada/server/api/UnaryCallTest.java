@@ -145,7 +145,7 @@ class UnaryCallTest {
                 eventLoops,
                 List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
                 exchange -> Objects.requireNonNull(services.begin(exchange)),
-                ClientLimits.ofThisMachine());
+                ClientLimits.ofThisMachine(10));
         return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port())
                 .responseTimeout(Duration.ofSeconds(10))
                 .build(KVGrpc.KVBlockingStub.class);

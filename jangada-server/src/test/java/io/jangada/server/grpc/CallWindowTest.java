@@ -46,7 +46,7 @@ class CallWindowTest {
             eventLoops,
             List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
             exchange -> Objects.requireNonNull(services.begin(exchange)),
-            new ClientLimits(10, 64 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientLimits(10, 64 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
 
     private GrpcServices services() {
         KVGrpc.KVImplBase kv = new KVGrpc.KVImplBase() {

@@ -50,7 +50,7 @@ final class TestMember implements AutoCloseable {
                 new MembershipGateway(node, watch),
                 new ReadPool(1, 1),
                 new AccessControl(store, Tokens.of(TokenSettings.simple(second)), true),
-                new ServerLimits(second, second, 1_000_000, 100, second, WebOrigins.NONE, quotaBytes),
+                new ServerLimits(second, second, 1_000_000, 100, 10, second, WebOrigins.NONE, quotaBytes),
                 ServerMemory.ofThisMachine(),
                 Timing.DEFAULT);
     }

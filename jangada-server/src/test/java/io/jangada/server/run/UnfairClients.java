@@ -1,5 +1,12 @@
 package io.jangada.server.run;
 
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+
 import com.google.protobuf.ByteString;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -11,10 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Badly behaved clients at 127.0.0.2: they send hundreds of calls at once, and read no answers. */
+/** Badly behaved clients at 127.0.0.2. They send calls as fast as the server reads them, until they are closed. */
 final class UnfairClients implements AutoCloseable {
     private static final byte[] ADDRESS = {127, 0, 0, 2};
-    private static final int CALLS = 100;
+    private static final int CALLS = 1_000;
     private static final int HALF_OPEN = 100;
 
     private static final byte[] HALF_A_LINE = "PRI * HT".getBytes(StandardCharsets.US_ASCII);
@@ -27,38 +34,63 @@ final class UnfairClients implements AutoCloseable {
             .build()
             .toByteArray();
 
-    private static final List<byte[]> FLOODS = List.of(
-            flood((frames, stream) -> frames.headers(stream, "KV/Range").request(stream, KEY)),
-            flood((frames, stream) -> frames.headers(stream, "KV/Put").request(stream, PUT)),
-            flood((frames, stream) ->
-                    frames.headers(stream, "KV/Put").request(stream, PUT).cancel(stream)),
-            flood((frames, stream) -> frames.headers(stream, "KV/Put")));
-
     private final List<Socket> sockets = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicLong answerBytes = new AtomicLong();
 
-    private interface Call {
-        void addTo(Http2Frames frames, int stream);
-    }
+    /** The calls of a flood. */
+    enum Flood {
+        READS, WRITES, CANCELED_WRITES, CALLS_WITHOUT_REQUESTS, WRITES_WITH_UNREAD_ANSWERS;
 
-    private static byte[] flood(Call call) {
-        Http2Frames frames = new Http2Frames().begin();
-        for (int i = 0; i < CALLS; i++) {
-            call.addTo(frames, 2 * i + 1);
+        private void addCall(Http2Frames frames, int stream) {
+            frames.headers(stream, this == READS ? "KV/Range" : "KV/Put");
+            if (this != CALLS_WITHOUT_REQUESTS) {
+                frames.request(stream, this == READS ? KEY : PUT);
+            }
+            if (this == CANCELED_WRITES) {
+                frames.cancel(stream);
+            }
         }
-        return frames.toByteArray();
     }
 
-    /**
-     * Opens connections with many reads, writes, canceled calls and calls without requests at once, and with half a
-     * line.
-     */
-    UnfairClients(int port) throws IOException {
-        for (byte[] flood : FLOODS) {
-            connect(port).getOutputStream().write(flood);
+    /** Opens a connection for each flood, and many others with half a line. */
+    UnfairClients(int port, List<Flood> floods) throws IOException {
+        for (Flood flood : floods) {
+            Socket socket = connect(port);
+            // Without a reset, the server would still read megabytes of calls after the end.
+            socket.setSoLinger(true, 0);
+            Future<?> unusedSender = threads.submit(() -> send(flood, socket.getOutputStream()));
+            if (flood != Flood.WRITES_WITH_UNREAD_ANSWERS) {
+                Future<?> unusedReader = threads.submit(() -> read(socket.getInputStream()));
+            }
         }
         for (int i = 0; i < HALF_OPEN; i++) {
             connect(port).getOutputStream().write(HALF_A_LINE);
         }
+    }
+
+    private static Void send(Flood flood, OutputStream output) throws IOException {
+        output.write(new Http2Frames().begin().toByteArray());
+        for (int first = 0; ; first += CALLS) {
+            Http2Frames frames = new Http2Frames();
+            for (int call = first; call < first + CALLS; call++) {
+                flood.addCall(frames, 2 * call + 1);
+            }
+            output.write(frames.toByteArray());
+        }
+    }
+
+    private long read(InputStream input) throws IOException {
+        byte[] buffer = new byte[64 << 10];
+        for (int count = input.read(buffer); count > 0; count = input.read(buffer)) {
+            answerBytes.addAndGet(count);
+        }
+        return answerBytes.get();
+    }
+
+    /** Returns the size of the answers so far. */
+    long answerBytes() {
+        return answerBytes.get();
     }
 
     private Socket connect(int port) throws IOException {
@@ -69,6 +101,7 @@ final class UnfairClients implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+threads.shutdown();
         for (Socket socket : sockets) {
             socket.close();
         }

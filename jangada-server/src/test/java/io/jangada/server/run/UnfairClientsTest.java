@@ -1,5 +1,11 @@
 package io.jangada.server.run;
 
+import io.jangada.server.run.UnfairClients.Flood;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import org.junit.jupiter.api.io.TempDir;
+import org.assertj.core.api.SoftAssertions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -30,13 +36,10 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class UnfairClientsTest {
     private static final int CLIENTS = 4;
-    private static final int ROUNDS = 8;
-    private static final long ROUND_NANOS = 250_000_000;
-    private static final long WARM_UP_NANOS = 1_500_000_000;
+    private static final int ROUNDS = 3;
+    private static final long ROUND_NANOS = 1_000_000_000;
+    private static final long WARM_UP_NANOS = 10_000_000_000L;
     private static final long INTERVAL_NANOS = 10_000_000;
-
-    /** The additional time for a busy machine, on which all these clients use the same cores as the server. */
-    private static final long TOLERANCE_MICROS = 20_000;
 
     private static final PutRequest PUT = PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("a"))
@@ -45,12 +48,14 @@ class UnfairClientsTest {
     private static final RangeRequest GET =
             RangeRequest.newBuilder().setKey(PUT.getKey()).build();
 
-    private final EmbeddedCluster server = EmbeddedCluster.start(null, 0, 1);
-    private final int port = server.endpoints().get(0).getPort();
+    private final EmbeddedCluster server;
+    private final int port;
     private final List<Connection> connections = new ArrayList<>();
     private final ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
 
-    UnfairClientsTest() {
+    UnfairClientsTest(@TempDir Path folder) {
+server = EmbeddedCluster.start(folder, 0, 1);
+port = server.endpoints().get(0).getPort();
         for (int i = 0; i < CLIENTS; i++) {
             connections.add(
                     Endpoint.parse("127.0.0.1:" + port, Duration.ofSeconds(20)).connect());
@@ -89,26 +94,38 @@ class UnfairClientsTest {
         return micros;
     }
 
-    private static long median(List<Long> times) {
+    private static long percentile(List<Long> times, int percent) {
         Collections.sort(times);
-        return times.get(times.size() / 2);
+        return times.get(times.size() * percent / 100);
+    }
+
+    /** Uses the server during floods, which must be served too. */
+    private List<Long> useDuring(List<Flood> floods, long durationNanos) throws Exception {
+        try (UnfairClients unfair = new UnfairClients(port, floods)) {
+            List<Long> micros = useAll(durationNanos);
+            assertThat(unfair.answerBytes()).isGreaterThan(10_000);
+            return micros;
+        }
     }
 
     @Test
-    void unfairClientsHardlyDelayOthers() throws IOException, InterruptedException, ExecutionException {
-        List<Long> unused = useAll(WARM_UP_NANOS);
-        List<Long> alone = new ArrayList<>();
-        List<Long> together = new ArrayList<>();
-        for (int i = 0; i < ROUNDS; i++) {
-            alone.addAll(useAll(ROUND_NANOS));
-            try (UnfairClients unfair = new UnfairClients(port)) {
-                assertThat(unfair).isNotNull();
-                together.addAll(useAll(ROUND_NANOS));
+    void unfairClientsAtMostDoubleTheLatencyOfOthers() throws Exception {
+        List<Long> unusedWarmUp = useDuring(List.of(Flood.values()), WARM_UP_NANOS);
+        SoftAssertions checks = new SoftAssertions();
+        for (List<Flood> floods : List.of(List.of(Flood.values()), Collections.nCopies(4, Flood.WRITES), Collections.nCopies(4, Flood.READS), Collections.nCopies(50, Flood.WRITES))) {
+            List<Long> alone = new ArrayList<>();
+            List<Long> together = new ArrayList<>();
+            for (int i = 0; i < ROUNDS; i++) {
+                List<Long> unusedEndOfFloods = useAll(ROUND_NANOS / 2);
+                alone.addAll(useAll(ROUND_NANOS));
+                together.addAll(useDuring(floods, 2 * ROUND_NANOS));
             }
+            System.out.printf(
+                    "a write and a read: p50 %d us, p90 %d us, p99 %d us; during %d floods of %s: %d, %d and %d us%n",
+                    percentile(alone, 50), percentile(alone, 90), percentile(alone, 99), floods.size(), EnumSet.copyOf(floods),
+                    percentile(together, 50), percentile(together, 90), percentile(together, 99));
+            checks.assertThat(percentile(together, 50)).isLessThan(2 * percentile(alone, 50));
         }
-        System.out.printf(
-                "UnfairClientsTest: a write and a read take %d us, with unfair clients %d us (medians)%n",
-                median(alone), median(together));
-        assertThat(median(together)).isLessThan(2 * median(alone) + TOLERANCE_MICROS);
+        checks.assertAll();
     }
 }

@@ -42,7 +42,7 @@ class CallMemoryTest {
                     }
                 };
             },
-            new ClientLimits(100, 128 << 10, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientLimits(100, 128 << 10, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
 
     @AfterEach
     void stop() {

@@ -29,7 +29,7 @@ class ConnectionLimitTest {
                 exchange.respond(Response.json(200, "{}"));
                 return Exchange.Listener.NONE;
             },
-            new ClientLimits(4, 1 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientLimits(4, 1 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
 
     private Socket connect(byte... address) throws IOException {
         Socket socket =

@@ -26,7 +26,7 @@ class HeaderLimitTest {
                 exchange.respond(Response.text(200, "ok\n"));
                 return Exchange.Listener.NONE;
             },
-            new ClientLimits(10, 1 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientLimits(10, 1 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
 
     @AfterEach
     void stop() {

@@ -54,7 +54,7 @@ class SlowClientsTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         tls ? SlowClientsTest::addTls : null)),
                 SlowClientsTest::route,
-                new ClientLimits(100, 1 << 20, PATIENCE, PATIENCE));
+                new ClientLimits(100, 1 << 20, PATIENCE, PATIENCE, 10));
         return connectTo(server);
     }
 

@@ -36,7 +36,7 @@ class UnreadAnswersTest {
             eventLoops,
             List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
             this::answer,
-            new ClientLimits(10, 64 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientLimits(10, 64 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
 
     @AfterEach
     void stop() {
