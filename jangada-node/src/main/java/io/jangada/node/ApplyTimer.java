@@ -23,7 +23,7 @@ final class ApplyTimer {
     void batchStarts() {
         event = null;
         measures = meters.isOn();
-        if (new ApplyBatchEvent().isEnabled()) {
+        if (Meters.hasRecorder() && new ApplyBatchEvent().isEnabled()) {
             measures = true;
             ApplyBatchEvent next = new ApplyBatchEvent();
             next.begin();

@@ -29,7 +29,7 @@ final class CommandStages {
         Request.Propose<?> first = commands.get(0);
         long nanos = meters.nanoTime() - first.createdAtNanos;
         meters.each(listener -> listener.commandsTaken(commands.size(), nanos));
-        if (new CommandBatchEvent().isEnabled()) {
+        if (Meters.hasRecorder() && new CommandBatchEvent().isEnabled()) {
             CommandBatchEvent event = new CommandBatchEvent();
             event.commands = commands.size();
             event.queueTime = nanos;
@@ -55,7 +55,7 @@ final class CommandStages {
     }
 
     private boolean isOn() {
-        return meters.isOn() || new CommandBatchEvent().isEnabled();
+        return meters.isOn() || (Meters.hasRecorder() && new CommandBatchEvent().isEnabled());
     }
 
     /** Records that a batch of commands has results. */

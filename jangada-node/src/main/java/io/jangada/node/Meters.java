@@ -5,6 +5,7 @@ import io.jangada.api.spi.Clock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import jdk.jfr.FlightRecorder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,11 @@ final class Meters {
     /** Returns whether there is a listener. Without one, measure nothing. */
     boolean isOn() {
         return !listeners.isEmpty();
+    }
+
+    /** Returns whether JFR was started. Otherwise, create no event: the first one would load JFR, for 0.25 s. */
+    static boolean hasRecorder() {
+        return FlightRecorder.isInitialized();
     }
 
     long nanoTime() {

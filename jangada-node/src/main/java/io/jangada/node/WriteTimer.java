@@ -38,7 +38,7 @@ final class WriteTimer {
     private void start() {
         event = null;
         measures = meters.isOn();
-        if (new LogWriteEvent().isEnabled()) {
+        if (Meters.hasRecorder() && new LogWriteEvent().isEnabled()) {
             measures = true;
             LogWriteEvent next = new LogWriteEvent();
             next.begin();

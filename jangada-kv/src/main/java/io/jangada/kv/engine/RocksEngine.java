@@ -43,6 +43,11 @@ public final class RocksEngine implements Engine {
         this.db = db;
     }
 
+    /** Loads the native library early. If that fails, {@link #open} tries again and reports the reason. */
+    public static void preload() {
+        List<String> unused = RocksLibrary.tryLoad(List.of());
+    }
+
     /** Opens the store in this folder and creates the folder if necessary. */
     public static RocksEngine open(Path folder) throws IOException {
         StoreFolder home = StoreFolder.open(folder);

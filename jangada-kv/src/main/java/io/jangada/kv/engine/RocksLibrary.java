@@ -26,24 +26,33 @@ final class RocksLibrary {
      * Loads the library unless this process has already done so. The copy goes to the first of these folders that
      * allows it: the one in the environment variable, the folder of the store, the folder for temporary files.
      */
-    static synchronized void load(StoreFolder home) throws IOException {
-        if (loaded) {
+    static void load(StoreFolder home) throws IOException {
+        List<String> problems = tryLoad(List.of(home.folder()));
+        if (problems.isEmpty()) {
             return;
-        }
-        List<String> problems = new ArrayList<>();
-        for (Path folder : candidates(home)) {
-            try {
-                loadFrom(folder);
-                loaded = true;
-                return;
-            } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
-                problems.add(folder + " (" + reason(e) + ")");
-            }
         }
         throw new IOException("cannot load the library of RocksDB from any of these folders: "
                 + String.join(", ", problems)
                 + ". Set the environment variable " + FOLDER_VARIABLE
                 + " to a folder that this user may write to and that is not mounted noexec");
+    }
+
+    /** Returns the problem of each folder; an empty list if the library is loaded. */
+    static synchronized List<String> tryLoad(List<Path> storeFolders) {
+        if (loaded) {
+            return List.of();
+        }
+        List<String> problems = new ArrayList<>();
+        for (Path folder : candidates(storeFolders)) {
+            try {
+                loadFrom(folder);
+                loaded = true;
+                return List.of();
+            } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+                problems.add(folder + " (" + reason(e) + ")");
+            }
+        }
+        return problems;
     }
 
     /** Returns the reason without the path of the file, which the linker's message repeats. */
@@ -54,13 +63,13 @@ final class RocksLibrary {
                 : failure.toString();
     }
 
-    private static List<Path> candidates(StoreFolder home) {
+    private static List<Path> candidates(List<Path> storeFolders) {
         List<Path> folders = new ArrayList<>();
         String named = System.getenv(FOLDER_VARIABLE);
         if (named != null && !named.isBlank()) {
             folders.add(Path.of(named));
         }
-        folders.add(home.folder());
+        folders.addAll(storeFolders);
         folders.add(Path.of(System.getProperty("java.io.tmpdir")));
         return folders;
     }

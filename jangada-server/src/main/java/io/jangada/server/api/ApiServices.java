@@ -1,7 +1,7 @@
 package io.jangada.server.api;
 
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.etcd.admin.AdminGrpc;
 import io.jangada.etcd.election.ElectionGrpc;
@@ -16,7 +16,11 @@ import io.jangada.server.auth.CallAccess;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.grpc.GrpcLimits;
 import io.jangada.server.grpc.LazyService;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /** Creates the gRPC services of the API. Methods that are not implemented return {@code Unimplemented}. */
 public final class ApiServices {
@@ -49,32 +53,36 @@ public final class ApiServices {
         WaitingLine line = new WaitingLine(
                 backend.store(), backend.access(), commands, backend.readPool().small());
         Waiting waiting = new Waiting(commands, line, streams);
-        List<ServerInterceptor> checks = List.of(
-                new LearnerRules(backend.clusterView()),
-                new AlarmRules(backend.alarms(), rejections),
-                new RequestMetadata(backend.watch()),
-                new CallAccess(backend.access()));
-        KvService kv = new KvService(backend, headers, calls);
-        return List.of(
-                new LazyService(
-                        KVGrpc.SERVICE_NAME, () -> ServerInterceptors.intercept(NestedTransactions.in(kv), checks)),
-                LazyService.of(ClusterGrpc.SERVICE_NAME, new ClusterService(backend, headers, calls), checks),
-                LazyService.of(
-                        MaintenanceGrpc.SERVICE_NAME,
-                        new MaintenanceService(backend, headers, commands, calls),
-                        checks),
-                LazyService.of(AdminGrpc.SERVICE_NAME, new AdminService(backend, headers, calls), checks),
-                LazyService.of(WatchGrpc.SERVICE_NAME, new WatchService(backend, headers, streams), checks),
-                LazyService.of(
-                        LeaseGrpc.SERVICE_NAME, new LeaseService(backend, headers, commands, calls, streams), checks),
-                LazyService.of(
-                        LockGrpc.SERVICE_NAME,
-                        new LockService(backend.store(), headers, commands, waiting, calls),
-                        checks),
-                LazyService.of(
-                        ElectionGrpc.SERVICE_NAME,
-                        new ElectionService(backend, headers, commands, waiting, calls, streams),
-                        checks),
-                LazyService.of(AuthGrpc.SERVICE_NAME, new AuthService(backend, headers, commands, calls), checks));
+        Map<String, Supplier<ServerServiceDefinition>> services = new LinkedHashMap<>();
+        services.put(KVGrpc.SERVICE_NAME, () -> NestedTransactions.in(new KvService(backend, headers, calls)));
+        services.put(ClusterGrpc.SERVICE_NAME, () -> new ClusterService(backend, headers, calls).bindService());
+        services.put(MaintenanceGrpc.SERVICE_NAME, () -> new MaintenanceService(backend, headers, commands, calls)
+                .bindService());
+        services.put(AdminGrpc.SERVICE_NAME, () -> new AdminService(backend, headers, calls).bindService());
+        services.put(WatchGrpc.SERVICE_NAME, () -> new WatchService(backend, headers, streams).bindService());
+        services.put(LeaseGrpc.SERVICE_NAME, () -> new LeaseService(backend, headers, commands, calls, streams)
+                .bindService());
+        services.put(LockGrpc.SERVICE_NAME, () -> new LockService(backend.store(), headers, commands, waiting, calls)
+                .bindService());
+        services.put(
+                ElectionGrpc.SERVICE_NAME,
+                () -> new ElectionService(backend, headers, commands, waiting, calls, streams).bindService());
+        services.put(AuthGrpc.SERVICE_NAME, () -> new AuthService(backend, headers, commands, calls).bindService());
+        List<LazyService> all = new ArrayList<>();
+        services.forEach(
+                (name, service) -> all.add(new LazyService(name, () -> checked(service.get(), backend, rejections))));
+        return all;
+    }
+
+    /** Adds the checks that each call passes before its service. The last one runs first. */
+    private static ServerServiceDefinition checked(
+            ServerServiceDefinition service, Backend backend, RejectionCounts rejections) {
+        return ServerInterceptors.intercept(
+                service,
+                List.of(
+                        new LearnerRules(backend.clusterView()),
+                        new AlarmRules(backend.alarms(), rejections),
+                        new RequestMetadata(backend.watch()),
+                        new CallAccess(backend.access())));
     }
 }

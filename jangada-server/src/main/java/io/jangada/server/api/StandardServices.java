@@ -34,7 +34,7 @@ public final class StandardServices {
     /** Returns the standard services and these others, which reflection describes too. */
     public static List<LazyService> with(List<LazyService> others, Backend backend, OpenStreams streams) {
         List<LazyService> all = new ArrayList<>(others);
-        all.add(LazyService.of(HealthGrpc.SERVICE_NAME, new HealthService(backend, streams), List.of()));
+        all.add(new LazyService(HealthGrpc.SERVICE_NAME, () -> new HealthService(backend, streams).bindService()));
         List<LazyService> described = List.copyOf(all);
         all.add(new LazyService(REFLECTION, () -> reflection(described)));
         all.add(new LazyService(FORMER_REFLECTION, () -> renamed(reflection(described), FORMER_REFLECTION)));
@@ -43,7 +43,7 @@ public final class StandardServices {
 
     private static ServerServiceDefinition reflection(List<LazyService> described) {
         List<ServerServiceDefinition> definitions =
-                described.stream().map(service -> service.definition().get()).toList();
+                described.stream().map(LazyService::definition).toList();
         return ServerInterceptors.intercept(
                 ProtoReflectionServiceV1.newInstance(), new WithServices(new Described(definitions)));
     }

@@ -18,7 +18,8 @@ public record ServerLimits(
         Duration requestTimeout,
         Duration slowRequest,
         int maxRequestBytes,
-        int maxPendingRequests, int floodPercent,
+        int maxPendingRequests,
+        int floodPercent,
         Duration watchProgressInterval,
         WebOrigins webOrigins,
         long quotaBytes) {}

@@ -41,8 +41,7 @@ public final class GrpcServices {
             return false;
         }
         synchronized (this) {
-            for (ServerMethodDefinition<?, ?> method :
-                    service.definition().get().getMethods()) {
+            for (ServerMethodDefinition<?, ?> method : service.definition().getMethods()) {
                 ServerMethodDefinition<?, ?> unused = methods.putIfAbsent(
                         AsciiString.of("/" + method.getMethodDescriptor().getFullMethodName()), method);
             }

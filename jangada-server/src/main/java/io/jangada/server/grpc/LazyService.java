@@ -1,22 +1,32 @@
 package io.jangada.server.grpc;
 
-import io.grpc.BindableService;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A service whose methods are described when the first of them is called. That loads hundreds of classes, so a server
- * starts earlier without it.
- *
- * @param name the full name of the service
+ * A service that is created when the first of its methods is called. That loads hundreds of classes, so a server starts
+ * earlier without it. Thread-safe.
  */
-public record LazyService(String name, Supplier<ServerServiceDefinition> definition) {
+public final class LazyService {
+    private final String name;
+    private final Supplier<ServerServiceDefinition> factory;
+    private @Nullable ServerServiceDefinition definition;
 
-    /** Returns a service whose calls pass these checks first. */
-    public static LazyService of(String name, BindableService service, List<ServerInterceptor> checks) {
-        return new LazyService(name, () -> ServerInterceptors.intercept(service.bindService(), checks));
+    /** @param name the full name of the service */
+    public LazyService(String name, Supplier<ServerServiceDefinition> factory) {
+        this.name = name;
+        this.factory = factory;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public synchronized ServerServiceDefinition definition() {
+        if (definition == null) {
+            definition = factory.get();
+        }
+        return definition;
     }
 }

@@ -28,8 +28,7 @@ public final class PlainEndpoints {
     private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
 
     public PlainEndpoints(Backend backend, ServerMetrics metrics) {
-        Response version = Response.json(200, version());
-        endpoints.put("/version", exchange -> CompletableFuture.completedFuture(version));
+        endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
         endpoints.put(
                 "/metrics",
                 exchange ->

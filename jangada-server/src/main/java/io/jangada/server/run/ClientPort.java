@@ -84,7 +84,11 @@ public final class ClientPort implements AutoCloseable {
                 .toList();
         EventLoopGroup eventLoops = new ClientEventLoops(eventLoopCount(), "jangada-client");
         try {
-            WebServer server = WebServer.start(eventLoops, addresses, routes, ClientLimits.ofThisMachine(backend.limits().floodPercent()));
+            WebServer server = WebServer.start(
+                    eventLoops,
+                    addresses,
+                    routes,
+                    ClientLimits.ofThisMachine(backend.limits().floodPercent()));
             return new ClientPort(server, services, eventLoops, streams, tls);
         } catch (Throwable e) {
             Future<?> unused = eventLoops.shutdownGracefully();

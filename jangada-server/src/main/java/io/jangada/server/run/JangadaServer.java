@@ -74,14 +74,14 @@ public final class JangadaServer implements AutoCloseable {
     public static JangadaServer startEmbedded(ServerConfig config, Embedding embedding, ServerEvents events) {
         checkPorts(config.listenClientUrls(), "port(…)");
         Supplier<ServerData> data = embedding.inMemory() ? () -> new MemoryData(config) : () -> new FolderData(config);
-        return new JangadaServer(config, events).start(data, embedding.network());
+        return new JangadaServer(config, events).start(data, embedding);
     }
 
-    private JangadaServer start(Supplier<ServerData> source, @Nullable LocalNetwork network) {
+    private JangadaServer start(Supplier<ServerData> source, @Nullable Embedding embedding) {
         ServerData data = source.get();
         opened("data folder", data);
         try {
-            startParts(data, network);
+            startParts(data, embedding);
             return this;
         } catch (Throwable e) {
             close();
@@ -100,7 +100,8 @@ public final class JangadaServer implements AutoCloseable {
         }
     }
 
-    private void startParts(ServerData data, @Nullable LocalNetwork network) throws IOException {
+    private void startParts(ServerData data, @Nullable Embedding embedding) throws IOException {
+        LocalNetwork network = embedding == null ? null : embedding.network();
         Identity identity = data.identity();
         LOG.info(
                 "member {} ({}) of cluster {}: clients {}, peers {}, data {}",
@@ -122,6 +123,9 @@ public final class JangadaServer implements AutoCloseable {
         ClusterView clusterView = new ClusterView(
                 identity.cluster(), identity.self(), () -> node.status().raft().membership());
         node.onStatusChange(new StatusLog(clusterView, events)::changed);
+        if (embedding != null) {
+            embedding.libraries().await();
+        }
         Backend backend = backend(node, store, clusterView);
         ClientPort port = ClientPort.open(
                 backend, config.listenClientUrls(), config.security().clients(), peerTls);

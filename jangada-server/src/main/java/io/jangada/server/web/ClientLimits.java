@@ -30,7 +30,8 @@ public record ClientLimits(int connections, long callBytes, Duration handshake, 
     public static ClientLimits ofThisMachine(int floodPercent) {
         long heapBytes = Runtime.getRuntime().maxMemory();
         long connections = Math.min(heapBytes / CONNECTION_BYTES, fileHandles() / 2);
-        return new ClientLimits((int) Math.min(connections, Integer.MAX_VALUE), heapBytes / 4, HANDSHAKE, REQUEST, floodPercent);
+        return new ClientLimits(
+                (int) Math.min(connections, Integer.MAX_VALUE), heapBytes / 4, HANDSHAKE, REQUEST, floodPercent);
     }
 
     private static long fileHandles() {

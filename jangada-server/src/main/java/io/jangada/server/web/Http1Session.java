@@ -69,7 +69,11 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
 
     @Override
     public void channelRead(ChannelHandlerContext channel, Object message) {
-if (message instanceof HttpRequest) { input.countRequest(); } else { input.countMessage(); }
+        if (message instanceof HttpRequest) {
+            input.countRequest();
+        } else {
+            input.countMessage();
+        }
         if (!(message instanceof HttpObject part)) {
             ReferenceCountUtil.release(message);
         } else if (received && current != null) {

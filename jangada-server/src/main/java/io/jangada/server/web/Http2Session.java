@@ -330,7 +330,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
         /** The first frame of a client contains its settings. */
         @Override
         public void onSettingsRead(ChannelHandlerContext channel, Http2Settings settings) {
-client.input().countMessage();
+            client.input().countMessage();
             RequestTimer timer = channel.pipeline().get(RequestTimer.class);
             if (timer != null) {
                 channel.pipeline().remove(timer);
@@ -345,7 +345,7 @@ client.input().countMessage();
         @Override
         public void onHeadersRead(
                 ChannelHandlerContext unused, int streamId, Http2Headers headers, int padding, boolean last) {
-client.input().countRequest();
+            client.input().countRequest();
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             if (exchange == null) {
@@ -379,7 +379,7 @@ client.input().countRequest();
 
         @Override
         public int onDataRead(ChannelHandlerContext unused, int streamId, ByteBuf data, int padding, boolean last) {
-client.input().countMessage();
+            client.input().countMessage();
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             int processed = data.readableBytes();

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -52,7 +53,7 @@ public final class WebServer implements AutoCloseable {
         FloodControl floods = new FloodControl(limits.floodPercent());
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
-                .channel(usesEpoll(eventLoops) ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .channel(channelType(eventLoops))
                 .option(ChannelOption.SO_BACKLOG, MAX_UNACCEPTED_CONNECTIONS)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -72,7 +73,7 @@ public final class WebServer implements AutoCloseable {
                                         routes,
                                         server.sessions,
                                         new CallMemory(callBytes, addressOf(channel)),
-floods.connected(addressOf(channel), channel.eventLoop()),
+                                        floods.connected(addressOf(channel), channel.eventLoop()),
                                         limits.request())))
                         .bind(address.address())
                         .sync()
@@ -122,7 +123,8 @@ floods.connected(addressOf(channel), channel.eventLoop()),
                         .setHandshakeTimeoutMillis(limits.handshake().toMillis());
             }
             ClientConnection client = parts.apply(channel);
-channel.pipeline().addLast(client.input(), new RequestTimer(limits.request()), new ProtocolDetector(client));
+            channel.pipeline()
+                    .addLast(client.input(), new RequestTimer(limits.request()), new ProtocolDetector(client));
         }
     }
 
@@ -131,8 +133,11 @@ channel.pipeline().addLast(client.input(), new RequestTimer(limits.request()), n
         return ((InetSocketAddress) channel.remoteAddress()).getAddress();
     }
 
-    private static boolean usesEpoll(EventLoopGroup eventLoops) {
-        return eventLoops instanceof IoEventLoopGroup loops && loops.isIoType(EpollIoHandler.class);
+    /** Returns the type of listening channels for these event loops. */
+    public static Class<? extends ServerChannel> channelType(EventLoopGroup eventLoops) {
+        return eventLoops instanceof IoEventLoopGroup loops && loops.isIoType(EpollIoHandler.class)
+                ? EpollServerSocketChannel.class
+                : NioServerSocketChannel.class;
     }
 
     /** Returns the port number of the first address. */
