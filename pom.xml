@@ -76,6 +76,8 @@
     <jangada.excluded.tags>long | exhaustive</jangada.excluded.tags>
     <!-- True in the profile `long`: some tests then repeat their random runs more often. -->
     <jangada.long>false</jangada.long>
+    <!-- The JVMs that run the test classes of a module side by side. -->
+    <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
     <!-- Tests run for seconds, in which the optimizing compiler would use more time than it saves. -->
     <jangada.test.jit>-XX:TieredStopAtLevel=1</jangada.test.jit>
@@ -271,6 +273,8 @@
               <!-- Errors that would stop the Javadoc of the profile "release". -->
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-parameters</arg>
+              <!-- Otherwise, the JVM generates classes for each concatenation, which delays the start. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
@@ -311,11 +315,13 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
+            <forkCount>${jangada.test.forks}</forkCount>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${jangada.excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <jangada.long>${jangada.long}</jangada.long>
+              <jangada.password.rounds>5000</jangada.password.rounds>
             </systemPropertyVariables>
             <argLine>-Xmx1g -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true ${jangada.test.jit} ${jangada.test.args}</argLine>
             <includes>

@@ -13,6 +13,11 @@
   <name>Jangada core</name>
   <description>The Raft protocol as a pure, deterministic state machine.</description>
 
+  <properties>
+    <!-- All other modules wait for these tests. -->
+    <jangada.test.forks>2</jangada.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Annotations only, but part of signatures: whoever compiles against these on the module path needs them. -->

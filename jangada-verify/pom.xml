@@ -18,6 +18,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- Most tests start servers and wait for them. -->
+    <jangada.test.forks>3</jangada.test.forks>
     <jangada.test.args>-Dlogback.configurationFile=io/jangada/server/logback.xml</jangada.test.args>
   </properties>
 
@@ -99,14 +101,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <!-- Most tests start servers and wait for them, so three classes run at a time. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * that can repair its logs serves again.
  */
 class DamageRunTest {
-    private static final int SEEDS = 400;
+    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 400 : 150;
     private static final int STEPS = 3_000;
 
     private static DamageRun run(long seed, PlantedFault planted, Copies copies) {
@@ -65,7 +65,7 @@ class DamageRunTest {
     /** A good copy of each entry stays on a member, but the group may be unable to prove that it is the right one. */
     @Test
     void committedEntriesStayWhileOneCopyIsLeft() {
-        assertThat(damagedWritesOf(Copies.SOMEWHERE, 3 * SEEDS)).isGreaterThan(3L * SEEDS);
+        assertThat(damagedWritesOf(Copies.SOMEWHERE, 3L * SEEDS)).isGreaterThan(3L * SEEDS);
     }
 
     /** If all copies of an entry are lost, the group waits. */
@@ -117,7 +117,7 @@ class DamageRunTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void everyRuleIsNeeded(PlantedFault planted) {
-        for (long seed = 1; seed <= 4L * SEEDS; seed++) {
+        for (long seed = 1; seed <= 1_600; seed++) {
             try {
                 run(seed, planted, Copies.WITH_NEIGHBOURS).repair();
             } catch (AssertionError e) {

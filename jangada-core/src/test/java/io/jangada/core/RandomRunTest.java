@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Groups under random faults: the properties of Figure 3 always hold, and the group serves when the faults end. */
 class RandomRunTest {
-    private static final int SEEDS = 300;
+    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 300 : 100;
     private static final int STEPS = 4_000;
 
     /** A run with clients that read, and with an operator who changes members and transfers leadership. */

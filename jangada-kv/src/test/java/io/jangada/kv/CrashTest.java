@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a process that is killed while it applies commands leaves exactly the state at its applied index. */
 class CrashTest {
-    private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 8 : 4;
+    private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 8 : 2;
 
     @Test
     void theStateIsAlwaysThatOfTheAppliedIndex(@TempDir Path folder) throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class OracleTest {
     private static final int REQUESTS = 150;
-    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 1_500 : 400;
+    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 1_500 : 150;
 
     @Test
     void memoryAnswersAsTheNaiveStore() {

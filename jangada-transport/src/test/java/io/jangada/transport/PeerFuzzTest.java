@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(120)
 class PeerFuzzTest {
-    private static final int FRAMES = Boolean.getBoolean("jangada.long") ? 100_000 : 20_000;
+    private static final int FRAMES = Boolean.getBoolean("jangada.long") ? 100_000 : 5_000;
     private static final int GREETINGS = FRAMES / 25;
     private static final int MAX_FRAMES_PER_CONNECTION = 64;
     private static final long SEED = 20_26_11;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class WakeUpTest {
     private static final int SENDERS = 3;
-    private static final int MESSAGES_EACH = 60_000;
+    private static final int MESSAGES_EACH = Boolean.getBoolean("jangada.long") ? 60_000 : 15_000;
     private static final int MAX_SPINS = 1_500;
 
     @Test

@@ -14,7 +14,7 @@ class RandomScenariosTest {
 
     @Test
     void aFew() {
-        run(0, 150);
+        run(0, Boolean.getBoolean("jangada.long") ? 150 : 50);
     }
 
     @Test

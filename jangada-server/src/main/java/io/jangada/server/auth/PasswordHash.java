@@ -15,7 +15,10 @@ import javax.crypto.spec.PBEKeySpec;
 final class PasswordHash {
     private static final String ALGORITHM = "pbkdf2-sha256";
     private static final String JDK_NAME = "PBKDF2WithHmacSHA256";
-    private static final int ROUNDS = 200_000;
+
+    /** Tests can set the property to log in faster. */
+    private static final int ROUNDS = Math.max(1_000, Integer.getInteger("jangada.password.rounds", 200_000));
+
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -17,6 +17,8 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests JSON Web Tokens with all algorithms, and that invalid tokens and keys are rejected. */
 class JwtTokensTest {
+    private static final Map<String, KeyPair> KEYS = new HashMap<>();
     private static final TokenClaims CLAIMS = new TokenClaims("alice", 7);
 
     /** The offset of the key in the older formats, after the header that PKCS #8 adds. */
@@ -44,7 +47,17 @@ class JwtTokensTest {
         return Files.writeString(folder.resolve(name), text);
     }
 
-    private static KeyPair keys(String type, String curve) throws GeneralSecurityException {
+    /** Returns the same keys to all tests, because creating RSA keys takes a second. */
+    private static synchronized KeyPair keys(String type, String curve) throws GeneralSecurityException {
+        KeyPair keys = KEYS.get(type + curve);
+        if (keys == null) {
+            keys = newKeys(type, curve);
+            KEYS.put(type + curve, keys);
+        }
+        return keys;
+    }
+
+    private static KeyPair newKeys(String type, String curve) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(type);
         if (type.equals("RSA")) {
             generator.initialize(2048);
@@ -131,7 +144,8 @@ class JwtTokensTest {
     void unusableKeysAreRejectedWithAReason() throws Exception {
         KeyPair keys = keys("RSA", "");
         Path publicKey = write("public", "PUBLIC KEY", keys.getPublic().getEncoded());
-        Path other = write("other", "PRIVATE KEY", keys("RSA", "").getPrivate().getEncoded());
+        Path other =
+                write("other", "PRIVATE KEY", newKeys("RSA", "").getPrivate().getEncoded());
         Path text = Files.writeString(folder.resolve("text"), "no key");
         assertThatThrownBy(() -> tokens("RS256", publicKey, other)).hasMessageContaining("do not belong together");
         assertThatThrownBy(() -> tokens("RS256", other, null)).hasMessageContainingAll("other", "instead of a public");

@@ -14,7 +14,7 @@ class PasswordHashTest {
     @Test
     void onlyTheSamePasswordMatches() {
         String hash = PasswordHash.of("pässword");
-        assertThat(hash).startsWith("pbkdf2-sha256$200000$").isNotEqualTo(PasswordHash.of("pässword"));
+        assertThat(hash).startsWith("pbkdf2-sha256$5000$").isNotEqualTo(PasswordHash.of("pässword"));
         assertThat(PasswordHash.matches("pässword", hash)).isTrue();
         assertThat(PasswordHash.matches("password", hash)).isFalse();
         assertThat(PasswordHash.matches("", PasswordHash.OF_NO_PASSWORD)).isFalse();

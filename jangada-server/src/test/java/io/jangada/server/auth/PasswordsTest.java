@@ -47,7 +47,7 @@ class PasswordsTest {
         for (String user : List.of("alice", "robot", "missing")) {
             fail(user);
         }
-        assertThat(compared).hasSize(3).extracting(PasswordsTest::cost).containsOnly("pbkdf2-sha256$200000");
+        assertThat(compared).hasSize(3).extracting(PasswordsTest::cost).containsOnly("pbkdf2-sha256$5000");
     }
 
     @Test

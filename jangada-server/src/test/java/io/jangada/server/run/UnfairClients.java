@@ -1,22 +1,21 @@
 package io.jangada.server.run;
 
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
-
 import com.google.protobuf.ByteString;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.server.web.Http2Frames;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Badly behaved clients at 127.0.0.2. They send calls as fast as the server reads them, until they are closed. */
 final class UnfairClients implements AutoCloseable {
@@ -40,7 +39,11 @@ final class UnfairClients implements AutoCloseable {
 
     /** The calls of a flood. */
     enum Flood {
-        READS, WRITES, CANCELED_WRITES, CALLS_WITHOUT_REQUESTS, WRITES_WITH_UNREAD_ANSWERS;
+        READS,
+        WRITES,
+        CANCELED_WRITES,
+        CALLS_WITHOUT_REQUESTS,
+        WRITES_WITH_UNREAD_ANSWERS;
 
         private void addCall(Http2Frames frames, int stream) {
             frames.headers(stream, this == READS ? "KV/Range" : "KV/Put");
@@ -101,7 +104,7 @@ final class UnfairClients implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-threads.shutdown();
+        threads.shutdown();
         for (Socket socket : sockets) {
             socket.close();
         }

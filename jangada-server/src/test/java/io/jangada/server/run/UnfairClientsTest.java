@@ -1,11 +1,5 @@
 package io.jangada.server.run;
 
-import io.jangada.server.run.UnfairClients.Flood;
-import java.nio.file.Path;
-import java.util.EnumSet;
-import org.junit.jupiter.api.io.TempDir;
-import org.assertj.core.api.SoftAssertions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,19 +9,23 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.server.client.Connection;
 import io.jangada.server.client.Endpoint;
 import io.jangada.server.embedded.EmbeddedCluster;
-import java.io.IOException;
+import io.jangada.server.run.UnfairClients.Flood;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares how fast a server answers ordinary clients with and without badly behaved ones. Runs alone, because other
@@ -54,8 +52,8 @@ class UnfairClientsTest {
     private final ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
 
     UnfairClientsTest(@TempDir Path folder) {
-server = EmbeddedCluster.start(folder, 0, 1);
-port = server.endpoints().get(0).getPort();
+        server = EmbeddedCluster.start(folder, 0, 1);
+        port = server.endpoints().get(0).getPort();
         for (int i = 0; i < CLIENTS; i++) {
             connections.add(
                     Endpoint.parse("127.0.0.1:" + port, Duration.ofSeconds(20)).connect());
@@ -112,7 +110,11 @@ port = server.endpoints().get(0).getPort();
     void unfairClientsAtMostDoubleTheLatencyOfOthers() throws Exception {
         List<Long> unusedWarmUp = useDuring(List.of(Flood.values()), WARM_UP_NANOS);
         SoftAssertions checks = new SoftAssertions();
-        for (List<Flood> floods : List.of(List.of(Flood.values()), Collections.nCopies(4, Flood.WRITES), Collections.nCopies(4, Flood.READS), Collections.nCopies(50, Flood.WRITES))) {
+        for (List<Flood> floods : List.of(
+                List.of(Flood.values()),
+                Collections.nCopies(4, Flood.WRITES),
+                Collections.nCopies(4, Flood.READS),
+                Collections.nCopies(50, Flood.WRITES))) {
             List<Long> alone = new ArrayList<>();
             List<Long> together = new ArrayList<>();
             for (int i = 0; i < ROUNDS; i++) {
@@ -122,8 +124,14 @@ port = server.endpoints().get(0).getPort();
             }
             System.out.printf(
                     "a write and a read: p50 %d us, p90 %d us, p99 %d us; during %d floods of %s: %d, %d and %d us%n",
-                    percentile(alone, 50), percentile(alone, 90), percentile(alone, 99), floods.size(), EnumSet.copyOf(floods),
-                    percentile(together, 50), percentile(together, 90), percentile(together, 99));
+                    percentile(alone, 50),
+                    percentile(alone, 90),
+                    percentile(alone, 99),
+                    floods.size(),
+                    EnumSet.copyOf(floods),
+                    percentile(together, 50),
+                    percentile(together, 90),
+                    percentile(together, 99));
             checks.assertThat(percentile(together, 50)).isLessThan(2 * percentile(alone, 50));
         }
         checks.assertAll();

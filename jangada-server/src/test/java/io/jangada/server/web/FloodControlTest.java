@@ -19,7 +19,8 @@ class FloodControlTest {
     private static final int REQUEST_BYTES = 32;
 
     private final MockTicker clock = Ticker.newMockTicker();
-    private final EmbeddedChannel eventLoop = EmbeddedChannel.builder().ticker(clock).build();
+    private final EmbeddedChannel eventLoop =
+            EmbeddedChannel.builder().ticker(clock).build();
     private FloodControl control = new FloodControl(10);
 
     private final class Client extends SimpleChannelInboundHandler<ByteBuf> {
@@ -29,7 +30,8 @@ class FloodControlTest {
         int read;
 
         Client(int host) throws UnknownHostException {
-            input = control.connected(InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host}), eventLoop.eventLoop());
+            input = control.connected(
+                    InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host}), eventLoop.eventLoop());
             channel.pipeline().addLast(input, this);
         }
 

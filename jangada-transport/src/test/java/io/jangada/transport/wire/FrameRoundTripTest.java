@@ -33,6 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FrameRoundTripTest {
+    private static final int DAMAGED_FRAMES = Boolean.getBoolean("jangada.long") ? 1_000_000 : 100_000;
+
     private static final NodeId FROM = NodeId.of(0xA1);
     private static final NodeId TO = NodeId.of(-2);
 
@@ -94,7 +96,7 @@ class FrameRoundTripTest {
         SplittableRandom random = new SplittableRandom(4);
         int accepted = 0;
         int refused = 0;
-        for (int i = 0; i < 1_000_000; i++) {
+        for (int i = 0; i < DAMAGED_FRAMES; i++) {
             byte[] frame = Frames.encode(GroupId.FIRST, Frames.randomMessage(random, FROM, TO));
             byte[] other = Frames.encode(GroupId.FIRST, Frames.randomMessage(random, FROM, TO));
             byte[] damaged = Frames.mutate(random, frame, other);
@@ -110,8 +112,8 @@ class FrameRoundTripTest {
                 refused++;
             }
         }
-        assertThat(accepted).isGreaterThan(100_000);
-        assertThat(refused).isGreaterThan(100_000);
+        assertThat(accepted).isGreaterThan(DAMAGED_FRAMES / 10);
+        assertThat(refused).isGreaterThan(DAMAGED_FRAMES / 10);
     }
 
     /**

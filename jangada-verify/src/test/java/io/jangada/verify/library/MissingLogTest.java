@@ -59,7 +59,7 @@ final class MissingLogTest {
     private String run(String library) {
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of(
-                        ServerCommand.java(),
+                        ServerCommand.java(),"-XX:TieredStopAtLevel=1",
                         "-cp",
                         CounterProgram.compile(folder) + File.pathSeparator + library,
                         CounterProgram.NAME,

@@ -43,7 +43,7 @@ final class LargeSnapshotTest {
         List<String> command = List.of(
                 ServerCommand.java(),
                 "-Xmx" + heapMebibytes + "m",
-                "-XX:+UseSerialGC",
+                "-XX:+UseSerialGC","-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
                 ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
