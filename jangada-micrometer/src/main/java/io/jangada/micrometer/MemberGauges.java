@@ -1,9 +1,11 @@
 package io.jangada.micrometer;
 
 import io.jangada.api.RaftNode;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.micrometer.core.instrument.Tags;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
@@ -21,7 +23,7 @@ final class MemberGauges {
     }
 
     /** Registers the gauges of a member if it is new. */
-    void seen(long member) {
+    synchronized void seen(long member) {
         if (snapshots.putIfAbsent(member, 0.0) == null) {
             NodeId id = NodeId.of(member);
             Tags tags = Tags.of("member", id.toString());
@@ -43,6 +45,17 @@ final class MemberGauges {
         }
     }
 
+    /** Removes the gauges of nodes that have left the group. */
+    synchronized void retain(Membership membership) {
+        for (long member : List.copyOf(snapshots.keySet())) {
+            NodeId id = NodeId.of(member);
+            if (!membership.isMember(id)) {
+                registry.remove("jangada.member.", "member", id.toString());
+                snapshots.remove(member);
+            }
+        }
+    }
+
     private double missing(PeerProgress progress) {
         return Math.max(0, node.status().raft().lastIndex() - progress.matchIndex());
     }
@@ -55,7 +68,7 @@ final class MemberGauges {
                 .orElse(Double.NaN);
     }
 
-    void snapshotSending(long member, double part) {
+    synchronized void snapshotSending(long member, double part) {
         seen(member);
         snapshots.put(member, part);
     }

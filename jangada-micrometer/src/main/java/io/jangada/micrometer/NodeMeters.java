@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.RoleName;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
@@ -15,6 +16,8 @@ import java.util.Map;
 
 /** The meters of one node in one registry, which it updates as a metrics listener. */
 final class NodeMeters implements MetricsListener {
+    private final RaftNode<?> node;
+    private final LogAge logAge = new LogAge();
     private final TaggedRegistry registry;
     private final CommandMeters commands;
     private final StorageMeters storage;
@@ -43,6 +46,7 @@ final class NodeMeters implements MetricsListener {
             Timer restored) {}
 
     NodeMeters(RaftNode<?> node, TaggedRegistry registry) {
+        this.node = node;
         this.registry = registry;
         this.commands = new CommandMeters(
                 registry.summary("jangada.commands.batch", "commands", "Commands that left the queue together"),
@@ -53,7 +57,7 @@ final class NodeMeters implements MetricsListener {
                 registry.summary("jangada.log.batch", "entries", "Entries that were synced together"),
                 registry.summary("jangada.log.bytes", "bytes", "Bytes that were synced together"),
                 registry.timer("jangada.log.write", "Time of writes to the log without the sync"),
-                registry.timer("jangada.log.sync", "Time of syncs of the log"),
+                registry.histogram("jangada.log.sync", "Time of syncs of the log"),
                 registry.timer("jangada.apply", "Time of the state machine for a batch of entries"),
                 registry.summary("jangada.apply.batch", "entries", "Entries that were applied together"),
                 registry.timer("jangada.snapshot.taken", "Time to write a snapshot"),
@@ -67,6 +71,11 @@ final class NodeMeters implements MetricsListener {
             roles.put(role, registry.counter("jangada.roles", Tags.of("role", tag), "Changes to this role"));
         }
         registerQueues();
+        registry.seconds(
+                "jangada.log.age",
+                Tags.empty(),
+                "Age of the first entry in the log",
+                () -> logAge.nanos(System.nanoTime()) / 1e9);
         registry.gauge(
                 "jangada.snapshot.received",
                 Tags.empty(),
@@ -133,6 +142,9 @@ final class NodeMeters implements MetricsListener {
         openCommands = open;
         unappliedEntries = unapplied;
         queueFill = Math.min(1, Math.max((double) open / maxOpen, (double) unapplied / maxUnapplied));
+        RaftStatus status = node.status().raft();
+        members.retain(status.currentMembership());
+        logAge.record(status.firstIndex(), status.lastIndex(), System.nanoTime());
     }
 
     @Override

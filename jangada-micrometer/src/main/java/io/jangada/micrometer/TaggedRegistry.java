@@ -7,6 +7,9 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -29,6 +32,17 @@ final class TaggedRegistry {
 
     Timer timer(String name, String description) {
         return keep(Timer.builder(name).description(description).tags(tags).register(registry));
+    }
+
+    /** Creates a timer with 17 buckets, whose limits double from 125 microseconds to about 8 seconds. */
+    Timer histogram(String name, String description) {
+        Duration[] limits = new Duration[17];
+        Arrays.setAll(limits, bucket -> Duration.ofNanos(125_000L << bucket));
+        return keep(Timer.builder(name)
+                .description(description)
+                .tags(tags)
+                .serviceLevelObjectives(limits)
+                .register(registry));
     }
 
     DistributionSummary summary(String name, String unit, String description) {
@@ -62,6 +76,17 @@ final class TaggedRegistry {
                 .tags(tags.and(more))
                 .strongReference(true)
                 .register(registry));
+    }
+
+    /** Removes the meters of one kind that have this value of a tag. */
+    void remove(String namePrefix, String tag, String value) {
+        for (Meter meter : List.copyOf(created)) {
+            if (meter.getId().getName().startsWith(namePrefix)
+                    && value.equals(meter.getId().getTag(tag))) {
+                registry.remove(meter);
+                created.remove(meter);
+            }
+        }
     }
 
     void removeAll() {

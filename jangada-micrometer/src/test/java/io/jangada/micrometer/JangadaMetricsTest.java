@@ -9,6 +9,8 @@ import io.jangada.core.model.NodeId;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.distribution.CountAtBucket;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,6 +111,27 @@ class JangadaMetricsTest {
         String other = node == nodes.get(0) ? "2" : "1";
         assertThat(get(added).getId().getTag("member")).isEqualTo(other);
         assertThat(gauge("jangada.member.unheard")).isBetween(0.0, 30.0);
+    }
+
+    @Test
+    void syncsHaveAHistogram() {
+        new NodeMeters(nodes.get(0), new TaggedRegistry(registry, Tags.empty())).entriesWritten(1, 1, 1, 3_000_000);
+
+        assertThat(registry.get("jangada.log.sync").timer().takeSnapshot().histogramCounts())
+                .contains(new CountAtBucket(2e6, 0), new CountAtBucket(4e6, 1));
+    }
+
+    @Test
+    void theGaugesOfAFormerMemberAreRemoved() {
+        NodeMeters meters = new NodeMeters(nodes.get(0), new TaggedRegistry(registry, Tags.empty()));
+        meters.memberMeasured(2, 0, 0);
+        meters.memberMeasured(3, 0, 0);
+
+        meters.queuesMeasured(0, 1, 0, 1);
+
+        assertThat(Search.in(registry).tagKeys("member").meters())
+                .map(meter -> meter.getId().getTag("member"))
+                .containsExactly("2", "2", "2");
     }
 
     /** The code between the marks in this file is on the page. */
