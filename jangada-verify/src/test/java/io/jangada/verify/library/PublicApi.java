@@ -29,7 +29,7 @@ final class PublicApi {
     static final String ABSTRACT = " must implement ";
 
     private static final List<String> MODULES =
-            List.of("core", "api", "node", "storage", "transport", "session", "bundle", "testkit");
+            List.of("core", "api", "node", "storage", "transport", "session", "bundle", "testkit", "micrometer");
     /** An export without {@code to}, that is, to all modules. */
     private static final Pattern EXPORT = Pattern.compile("exports ([\\w.]+);");
 

@@ -27,6 +27,7 @@ final class ReproducibleBuildTest {
     @Test
     void twoBuildsInDifferentFoldersMakeTheSameFiles(@TempDir Path folder) throws Exception {
         Map<String, String> first = build(folder.resolve("first"));
+        assertThat(first).containsKeys("jangada-bundle/target/bom.json", "jangada-micrometer/target/bom.json");
         assertThat(first).hasSizeGreaterThan(40).isEqualTo(build(folder.resolve("the second")));
     }
 
@@ -45,8 +46,7 @@ final class ReproducibleBuildTest {
                         "-B",
                         "-Prelease",
                         "-pl",
-                        "jangada-cli,jangada-embedded",
-                        "-am",
+                        "!jangada-examples,!jangada-verify,!jangada-bench",
                         "package",
                         "-Dmaven.test.skip",
                         "-Dspotless.check.skip",
