@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code for backups and recovery on the pages docs/snapshots-and-backups.md and docs/recovery.md. */
+/** Runs the code for backups and recovery on the pages docs/snapshots-and-backups.md and docs/failures.md. */
 @Timeout(90)
 final class RecoveryPageTest {
     private final Path folder;
@@ -97,6 +97,6 @@ final class RecoveryPageTest {
 
     @Test
     void thePagesShowThisCode() throws IOException {
-        PageCode.requireShown("RecoveryPageTest", 5, "snapshots-and-backups.md", "recovery.md");
+        PageCode.requireShown("RecoveryPageTest", 5, "snapshots-and-backups.md", "failures.md");
     }
 }

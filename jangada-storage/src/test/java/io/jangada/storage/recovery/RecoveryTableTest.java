@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Applies each damage in the table of docs/recovery.md to a log, and compares the result with the table. */
 class RecoveryTableTest {
     private static final Path PAGE = Path.of("..", "docs", "recovery.md");
-    private static final Pattern ROW = Pattern.compile("\\| `([a-z-]+)` \\|.*\\| (same|named|gap|refused) \\|");
+    private static final Pattern FIRST_WORD = Pattern.compile("\\| `?([a-z-]+)");
 
     private final Path folder;
 
@@ -53,10 +52,18 @@ class RecoveryTableTest {
 
     private static Map<String, String> rows() throws IOException {
         Map<String, String> rows = new TreeMap<>();
-        for (String line : Files.readAllLines(PAGE)) {
-            Matcher row = ROW.matcher(line);
-            if (row.matches()) {
-                assertThat(rows.put(row.group(1), row.group(2))).as(line).isNull();
+        List<List<String>> table = Files.readAllLines(PAGE).stream()
+                .dropWhile(line -> !line.startsWith("| place "))
+                .map(line -> FIRST_WORD
+                        .matcher(line)
+                        .results()
+                        .map(cell -> cell.group(1))
+                        .toList())
+                .toList();
+        for (List<String> row : table.subList(1, table.size())) {
+            for (int column = 1; column < row.size(); column++) {
+                String name = row.get(0) + "-" + table.get(0).get(column);
+                assertThat(rows.put(name, row.get(column))).as(name).isNull();
             }
         }
         return rows;

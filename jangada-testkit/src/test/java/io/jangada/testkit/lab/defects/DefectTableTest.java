@@ -20,15 +20,15 @@ class DefectTableTest {
         for (String line : Files.readAllLines(TABLE)) {
             if (line.startsWith("| `")) {
                 String[] cells = line.split("\\|", -1);
-                // Defect, classes, scenario with seed, and message. The description is not tested.
-                lines.add(String.join("|", cells[1].strip(), cells[3].strip(), cells[4].strip(), cells[5].strip()));
+                // Defect, classes, and scenario with seed. The description is not tested.
+                lines.add(String.join("|", cells[1].strip(), cells[3].strip(), cells[4].strip()));
             }
         }
         List<String> expected = new ArrayList<>();
         for (Defect defect : Defect.values()) {
             String run = defect.mode() == LabMode.VIRTUAL ? "seed " + defect.seed() : "real time";
-            expected.add("`" + defect + "`|" + String.join(", ", defect.classes()) + "|" + defect.scenario() + ", "
-                    + run + "|… " + defect.message() + " …");
+            expected.add(
+                    "`" + defect + "`|" + String.join(", ", defect.classes()) + "|" + defect.scenario() + ", " + run);
         }
         assertThat(lines).isEqualTo(expected);
     }
