@@ -5,12 +5,13 @@ module io.jangada.testkit {
     requires transitive io.jangada.node;
     requires transitive io.jangada.storage;
     requires io.jangada.session;
-    requires io.jangada.transport;
+    requires transitive io.jangada.transport;
     requires org.slf4j;
     requires static transitive org.jspecify;
 
     exports io.jangada.testkit.check;
     exports io.jangada.testkit.cluster;
+    exports io.jangada.testkit.conformance;
     exports io.jangada.testkit.disk;
     exports io.jangada.testkit.history;
     exports io.jangada.testkit.lab;
