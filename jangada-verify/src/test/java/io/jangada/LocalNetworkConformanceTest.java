@@ -8,6 +8,7 @@ final class LocalNetworkConformanceTest {
     @Test
     void theLocalNetworkPasses() {
         LocalNetwork network = new LocalNetwork();
-        ConformanceSuite.forTransport(config -> network.connect(config.self(), config.incarnation())).run();
+        ConformanceSuite.forTransport(config -> network.connect(config.self(), config.incarnation()))
+                .run();
     }
 }

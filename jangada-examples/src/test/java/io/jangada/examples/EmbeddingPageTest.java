@@ -189,6 +189,7 @@ final class EmbeddingPageTest {
         String source = Files.readString(Path.of("src/main/java/io/jangada/examples/ReplicatedMap.java"));
         String stateMachine =
                 source.substring(source.indexOf("/**"), source.indexOf("\n    /**\n     * Starts a node."));
-        assertThat(Files.readString(Path.of("../docs/state-machines.md"))).contains("```java\n" + stateMachine + "}\n```\n");
+        assertThat(Files.readString(Path.of("../docs/state-machines.md")))
+                .contains("```java\n" + stateMachine + "}\n```\n");
     }
 }

@@ -57,7 +57,8 @@ public final class ConformanceCheck {
             while (cause instanceof ExecutionException && cause.getCause() != null) {
                 cause = cause.getCause();
             }
-            throw new AssertionError(name + ": " + (cause instanceof AssertionError ? cause.getMessage() : cause), cause);
+            throw new AssertionError(
+                    name + ": " + (cause instanceof AssertionError ? cause.getMessage() : cause), cause);
         } catch (TimeoutException e) {
             e.setStackTrace(thread.getStackTrace());
             throw new AssertionError(

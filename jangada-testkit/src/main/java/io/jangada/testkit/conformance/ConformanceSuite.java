@@ -54,7 +54,8 @@ public final class ConformanceSuite {
         if (requireNonNull(timeout, "timeout").isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive");
         }
-        return new ConformanceSuite(checks.stream().map(check -> check.withTimeout(timeout)).toList());
+        return new ConformanceSuite(
+                checks.stream().map(check -> check.withTimeout(timeout)).toList());
     }
 
     /** Returns the checks, to run them as separate tests, one at a time. */
@@ -79,7 +80,8 @@ public final class ConformanceSuite {
             }
         }
         if (!failures.isEmpty()) {
-            AssertionError all = new AssertionError(failures.size() + " of " + checks.size() + " checks failed:" + lines);
+            AssertionError all =
+                    new AssertionError(failures.size() + " of " + checks.size() + " checks failed:" + lines);
             failures.forEach(all::addSuppressed);
             throw all;
         }

@@ -33,7 +33,9 @@ record LogChecks(StoreFixture<? extends Storage> fixture) {
 
     List<ConformanceCheck> all() {
         return List.of(
-                check("a new log is empty", log -> requireEqual("recovered()", log.store().recovered(), LogState.EMPTY)),
+                check(
+                        "a new log is empty",
+                        log -> requireEqual("recovered()", log.store().recovered(), LogState.EMPTY)),
                 check("term and vote survive a restart", LogChecks::votes),
                 check("entries of all types and sizes survive a restart", LogChecks::entries),
                 check("a read respects its limits", LogChecks::limits),
@@ -66,11 +68,16 @@ record LogChecks(StoreFixture<? extends Storage> fixture) {
 
     private static void entries(ModelledLog log) throws IOException {
         log.vote(3, NodeId.NONE);
-        log.write(null, null, KEEP_ALL, List.of(
-                Entry.noOp(1, 1),
-                Entry.membership(2, 1, MEMBERS),
-                Entry.command(3, 1, new byte[0]),
-                Entry.command(4, 3, CheckScope.bytes(1, Limits.DEFAULT.maxCommandBytes()))));
+        log.write(
+                null,
+                null,
+                KEEP_ALL,
+                List.of(
+                        Entry.noOp(1, 1),
+                        Entry.membership(2, 1, MEMBERS),
+                        Entry.command(3, 1, new byte[0]),
+                        Entry.time(4, 3, 1L << 41),
+                        Entry.command(5, 3, CheckScope.bytes(1, Limits.DEFAULT.maxCommandBytes()))));
         log.append(300, 3);
     }
 
@@ -150,7 +157,9 @@ record LogChecks(StoreFixture<? extends Storage> fixture) {
         long incarnation = store.get().incarnation();
         require(incarnation != 0, "incarnation() is 0");
         requireEqual("incarnation() after a restart", store.restart().incarnation(), incarnation);
-        require(new ModelledLog(scope, fixture).store().incarnation() != incarnation, "two stores have one incarnation");
+        require(
+                new ModelledLog(scope, fixture).store().incarnation() != incarnation,
+                "two stores have one incarnation");
     }
 
     /** A node that has lost its snapshot resets its log, but must still vote as if it had the entries. */
@@ -174,7 +183,11 @@ record LogChecks(StoreFixture<? extends Storage> fixture) {
         LogState state = log.restart();
         long last = state.lastIndex();
         require(last >= 5 && last <= 15, "the last index is " + last + ", but 5 of 15 entries were synced");
-        log.requireRead(1, 15, Integer.MAX_VALUE, LongStream.rangeClosed(1, last).mapToObj(log::entry).toList());
+        log.requireRead(
+                1,
+                15,
+                Integer.MAX_VALUE,
+                LongStream.rangeClosed(1, last).mapToObj(log::entry).toList());
         require(
                 state.hardState().term() >= log.entry(last).term(),
                 "entry " + log.entry(last) + " is durable, but the term that was written before it is not");

@@ -45,7 +45,7 @@ final class SampleMessages {
             List.of(NodeId.of(4)),
             List.of(NodeId.of(1), NodeId.of(3)),
             new TreeMap<>(Map.of(NodeId.of(4), NodeId.of(2))),
-            new TreeMap<>(Map.of(NodeId.of(4), new MemberInfo("four.invalid:7000", 5, -6))),
+            new TreeMap<>(Map.of(NodeId.of(4), new MemberInfo("four.invalid:7000", MemberInfo.WITNESS, -6))),
             7);
 
     private SampleMessages() {}
@@ -53,7 +53,9 @@ final class SampleMessages {
     /** Returns at least one message of each type. The term must be above 10. */
     static List<Message> ofEachType(NodeId from, NodeId to, long term) {
         List<Entry> entries = List.of(
-                Entry.noOp(21, 4), Entry.command(22, 4, new byte[] {0, -1, 2}), Entry.membership(23, 5, MEMBERSHIP));
+                Entry.time(21, 4, 1L << 41),
+                Entry.command(22, 4, new byte[] {0, -1, 2}),
+                Entry.membership(23, 5, MEMBERSHIP));
         LogPosition previous = new LogPosition(20, 3);
         LogPosition successor = new LogPosition(24, 6);
         SnapshotMeta snapshot = new SnapshotMeta(30, 7, new MembershipAt(23, MEMBERSHIP), 1L << 33, -8, 90);

@@ -101,8 +101,13 @@ record SnapshotChecks(StoreFixture<? extends SnapshotStore> fixture) {
         for (int offset : List.of(70_001, 0, STATE_BYTES - 1)) {
             byte[] piece = store.read(taken, offset, 100);
             int most = Math.min(100, STATE_BYTES - offset);
-            require(piece.length > 0 && piece.length <= most, "read returns " + piece.length + " bytes, not 1 to " + most);
-            requireBytes("read at " + offset, piece, Arrays.copyOfRange(content(10, STATE_BYTES), offset, offset + piece.length));
+            require(
+                    piece.length > 0 && piece.length <= most,
+                    "read returns " + piece.length + " bytes, not 1 to " + most);
+            requireBytes(
+                    "read at " + offset,
+                    piece,
+                    Arrays.copyOfRange(content(10, STATE_BYTES), offset, offset + piece.length));
         }
         requireEqual("the length of a read at the end", store.read(taken, STATE_BYTES, 100).length, 0);
         SnapshotMeta unknown = new SnapshotMeta(7, TERM, MEMBERS, STATE_BYTES, 1);
@@ -210,7 +215,9 @@ record SnapshotChecks(StoreFixture<? extends SnapshotStore> fixture) {
                     Map.of("same", content(1, STATE_BYTES), "changed", content(index, 500), "empty", new byte[0]);
             Path onDisk = Files.write(scope.newFolder().resolve("same"), content(1, STATE_BYTES));
             List<StateFile> files = List.of(
-                    StateFile.of("changed", content(index, 500)), StateFile.of("empty", new byte[0]), StateFile.at(onDisk));
+                    StateFile.of("changed", content(index, 500)),
+                    StateFile.of("empty", new byte[0]),
+                    StateFile.at(onDisk));
             SnapshotMeta taken = leader.get().take(index, TERM, MEMBERS, new FileState(files));
             Files.delete(onDisk);
             require(taken.inFiles(), "manifestBytes is 0 for a snapshot of files");
@@ -230,7 +237,8 @@ record SnapshotChecks(StoreFixture<? extends SnapshotStore> fixture) {
                     contents.keySet().stream().sorted().toList());
             for (StateFile file : held.files()) {
                 try (InputStream in = file.open()) {
-                    requireBytes("the file " + file.name(), in.readAllBytes(), requireNonNull(contents.get(file.name())));
+                    requireBytes(
+                            "the file " + file.name(), in.readAllBytes(), requireNonNull(contents.get(file.name())));
                 }
             }
         }

@@ -59,7 +59,8 @@ record TransportChecks(TransportFixture fixture) {
             int count = SampleMessages.ofEachType(one.id, two.id, 11).size();
             for (int i = 0; i < count; i++) {
                 int sample = i;
-                one.deliver(FIRST, term -> SampleMessages.ofEachType(one.id, two.id, term).get(sample));
+                one.deliver(FIRST, term -> SampleMessages.ofEachType(one.id, two.id, term)
+                        .get(sample));
             }
             List<Entry> largest = List.of(Entry.command(1, 1, CheckScope.bytes(1, Limits.DEFAULT.maxCommandBytes())));
             one.deliver(FIRST, term -> new AppendRequest(one.id, two.id, term, 0, 0, largest, 0));
@@ -136,7 +137,9 @@ record TransportChecks(TransportFixture fixture) {
             for (int thread = 0; thread < 4; thread++) {
                 senders.add(scope.inBackground(() -> {
                     for (int i = 0; i < 250; i++) {
-                        one.send(FIRST, term -> new ForwardRequest(one.id, two.id, term, 1, CheckScope.bytes(term, 500)));
+                        one.send(
+                                FIRST,
+                                term -> new ForwardRequest(one.id, two.id, term, 1, CheckScope.bytes(term, 500)));
                     }
                     one.exchange(FIRST, two);
                     return true;

@@ -46,7 +46,8 @@ final class TransportGroup {
     }
 
     Node start(NodeId id, int port, long incarnation) throws IOException {
-        TransportConfig config = TransportConfig.of(new ClusterId(1), id, InetSocketAddress.createUnresolved(HOST, port), Map.of())
+        TransportConfig config = TransportConfig.of(
+                        new ClusterId(1), id, InetSocketAddress.createUnresolved(HOST, port), Map.of())
                 .withIncarnation(incarnation);
         Node node = new Node(id, port, incarnation, scope.own(fixture.open(config)));
         node.register(GroupId.FIRST);

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Fixtures for the stores of Jangada, and a way to change single methods of a port. */
 final class OwnParts {
     private static final LogIdentity OWNER = new LogIdentity(new ClusterId(1), NodeId.of(1));
-    private static final LogOptions SMALL = LogOptions.DEFAULT.withSegmentBytes(64 << 10).withWriteBufferBytes(8 << 10);
+    private static final LogOptions SMALL =
+            LogOptions.DEFAULT.withSegmentBytes(64 << 10).withWriteBufferBytes(8 << 10);
 
     private OwnParts() {}
 
@@ -33,20 +34,28 @@ final class OwnParts {
 
     /** The replacement of a method. Its result is ignored if the method has none. */
     interface Replacement {
-        @Nullable Object call(Object[] arguments, Callable<Object> original) throws Exception;
+        @Nullable
+        Object call(Object[] arguments, Callable<Object> original) throws Exception;
     }
 
     static SegmentedLog log(Disk disk) throws IOException {
-        return SegmentedLog.open(disk, OWNER, disk instanceof SimDisk ? SMALL.deterministic(SMALL.folderIds().getAsLong()) : SMALL);
+        return SegmentedLog.open(
+                disk,
+                OWNER,
+                disk instanceof SimDisk ? SMALL.deterministic(SMALL.folderIds().getAsLong()) : SMALL);
     }
 
     static SnapshotStore snapshots(Disk disk) throws IOException {
         SegmentedLog log = log(disk);
-        return replace(SnapshotStore.class, SnapshotFiles.open(log, SnapshotOptions.DEFAULT), "close", (arguments, original) -> {
-            try (log) {
-                return original.call();
-            }
-        });
+        return replace(
+                SnapshotStore.class,
+                SnapshotFiles.open(log, SnapshotOptions.DEFAULT),
+                "close",
+                (arguments, original) -> {
+                    try (log) {
+                        return original.call();
+                    }
+                });
     }
 
     /** Returns a fixture whose disks lose all unsynced data in a power failure. */
@@ -70,13 +79,14 @@ final class OwnParts {
     }
 
     static <P> P replace(Class<P> port, P real, String name, Replacement replacement) {
-        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
-            Callable<Object> original = () -> method.invoke(real, arguments);
-            try {
-                return method.getName().equals(name) ? replacement.call(arguments, original) : original.call();
-            } catch (InvocationTargetException e) {
-                throw e.getTargetException();
-            }
-        }));
+        return port.cast(
+                Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
+                    Callable<Object> original = () -> method.invoke(real, arguments);
+                    try {
+                        return method.getName().equals(name) ? replacement.call(arguments, original) : original.call();
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                }));
     }
 }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 final class OwnPartsTest {
     @Test
     void theLogOnRealDisks() {
-        ConformanceSuite.forLogStore(folder -> OwnParts.log(RealDisk.open(folder))).run();
+        ConformanceSuite.forLogStore(folder -> OwnParts.log(RealDisk.open(folder)))
+                .run();
     }
 
     @Test
@@ -28,12 +29,14 @@ final class OwnPartsTest {
 
     @Test
     void theSnapshotsOnRealDisks() {
-        ConformanceSuite.forSnapshotStoreWithFiles(folder -> OwnParts.snapshots(RealDisk.open(folder))).run();
+        ConformanceSuite.forSnapshotStoreWithFiles(folder -> OwnParts.snapshots(RealDisk.open(folder)))
+                .run();
     }
 
     @Test
     void theSnapshotsWithPowerFailures() {
-        ConformanceSuite.forSnapshotStoreWithFiles(OwnParts.onSimulatedDisks(OwnParts::snapshots)).run();
+        ConformanceSuite.forSnapshotStoreWithFiles(OwnParts.onSimulatedDisks(OwnParts::snapshots))
+                .run();
     }
 
     @Test
@@ -45,8 +48,12 @@ final class OwnPartsTest {
     @Tag("long")
     void aTransportMayLoseMessages() {
         Random random = new Random(1);
-        ConformanceSuite.forTransport(config -> OwnParts.replace(Transport.class, TcpTransport.start(config), "send",
-                (arguments, original) -> random.nextInt(3) == 0 ? null : original.call())).run();
+        ConformanceSuite.forTransport(config -> OwnParts.replace(
+                        Transport.class,
+                        TcpTransport.start(config),
+                        "send",
+                        (arguments, original) -> random.nextInt(3) == 0 ? null : original.call()))
+                .run();
     }
 
     @Test

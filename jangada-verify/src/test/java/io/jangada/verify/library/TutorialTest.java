@@ -79,7 +79,8 @@ final class TutorialTest {
     }
 
     private List<String> answers(String input, String... arguments) {
-        List<String> command = Stream.concat(Stream.of(ServerCommand.java()), Stream.of(arguments)).toList();
+        List<String> command = Stream.concat(Stream.of(ServerCommand.java()), Stream.of(arguments))
+                .toList();
         ChildProcess.Finished finished = ChildProcess.run(command, folder, input, LIMIT);
         assertThat(finished.exitCode()).as(finished.output()).isZero();
         return finished.output().lines().filter(line -> line.startsWith("-> ")).toList();
