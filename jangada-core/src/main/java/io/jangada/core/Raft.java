@@ -7,11 +7,13 @@ import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.role.Roles;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The Raft protocol of one node as a deterministic state machine. Events and messages go in, effects come out.
@@ -121,5 +123,25 @@ public final class Raft {
     /** Returns the replication progress of each other member; empty if this node is not the leader. */
     public List<PeerProgress> progress(long nowNanos) {
         return roles.progress(nowNanos);
+    }
+
+    /**
+     * Records that a peer had the same term and leader as this node at about this time. The caller knows that from
+     * heartbeats that many groups share. The contact delays elections and keeps a leader in its role. It confirms no
+     * read and extends no lease, so a wrong contact cannot violate safety.
+     */
+    public void contact(NodeId peer, long atNanos) {
+        roles.contact(peer, atNanos);
+    }
+
+    /**
+     * Returns whether this node has no periodic work other than heartbeats. The caller may then omit {@link Event.Tick}
+     * until the next step, or until a result of {@code inContact} changes. A leader becomes idle only after a heartbeat
+     * round that follows a call of this method.
+     *
+     * @param inContact tests whether the caller has current {@linkplain #contact contact} with a peer
+     */
+    public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
+        return roles.checkIdle(inContact, nowNanos);
     }
 }

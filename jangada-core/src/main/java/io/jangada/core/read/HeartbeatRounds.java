@@ -22,6 +22,9 @@ public final class HeartbeatRounds {
     private final long[] sentAtNanos = new long[MAX_OPEN_ROUNDS];
     private final Map<NodeId, Long> answeredRound = new HashMap<>();
     private final Map<NodeId, Long> confirmedAtNanos = new HashMap<>();
+    /** Contacts outside of this group. They show that a node is alive, but prove nothing for reads and leases. */
+    private final Map<NodeId, Long> contactAtNanos = new HashMap<>();
+
     private long intervalNanos;
     private final EntryTimes entries;
     private final long startNanos;
@@ -108,8 +111,27 @@ public final class HeartbeatRounds {
         return nowNanos - startNanos - latest;
     }
 
-    /** Returns the time since the latest message was sent that this node has answered, or since the election. */
+    /** See {@link io.jangada.core.Raft#contact}. */
+    public void contact(NodeId node, long atNanos) {
+        contactAtNanos.put(node, atNanos);
+    }
+
+    /** Returns the time since a majority was heard. Contacts count, so a lease must not depend on the result. */
+    public long isolatedForNanos(long nowNanos) {
+        return contactAtNanos.isEmpty()
+                ? unconfirmedForNanos(nowNanos)
+                : -Quorum.reachedByMajority(membership.get(), node -> -unheardForNanos(node, nowNanos));
+    }
+
+    /** Returns the time since this node has answered or had contact, or since the election. */
     public long unheardForNanos(NodeId node, long nowNanos) {
+        long unanswered = unansweredForNanos(node, nowNanos);
+        Long contact = contactAtNanos.get(node);
+        return contact == null ? unanswered : Math.min(unanswered, nowNanos - contact);
+    }
+
+    /** Returns the time since the latest message was sent that this node has answered, or since the election. */
+    private long unansweredForNanos(NodeId node, long nowNanos) {
         return node.equals(self) ? 0 : nowNanos - confirmedAtNanos.getOrDefault(node, startNanos);
     }
 
@@ -120,7 +142,7 @@ public final class HeartbeatRounds {
     public long restNanos(long nowNanos) {
         long longest = 0;
         for (NodeId node : membership.get().members()) {
-            longest = Math.max(longest, unheardForNanos(node, nowNanos));
+            longest = Math.max(longest, unansweredForNanos(node, nowNanos));
         }
         return intervalNanos - longest;
     }
@@ -132,5 +154,15 @@ public final class HeartbeatRounds {
 
     public void setIntervalNanos(long value) {
         intervalNanos = value;
+    }
+
+    /** Returns the number of the latest round; 0 before the first one. */
+    public long latestRound() {
+        return round;
+    }
+
+    /** Returns the latest round that this node has answered; 0 if there is none. */
+    public long answeredRound(NodeId node) {
+        return answeredRound.getOrDefault(node, 0L);
     }
 }

@@ -26,6 +26,7 @@ import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Replicates the log of a leader and forwards client requests to it. If it hears from no leader for an election
@@ -56,6 +57,19 @@ final class Follower extends NonLeader {
     boolean leaderIsLive() {
         return !leader.isNone()
                 && context.now() - leaderHeardAtNanos < context.config.timing().electionTimeoutMinNanos();
+    }
+
+    @Override
+    void contact(NodeId peer, long atNanos) {
+        if (peer.equals(leader) && atNanos - leaderHeardAtNanos > 0) {
+            leaderHeardAtNanos = atNanos;
+            electionDeadlineNanos = atNanos + context.electionTimeoutNanos();
+        }
+    }
+
+    @Override
+    boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
+        return !leader.isNone() && inContact.test(leader);
     }
 
     private void heardFromLeader(NodeId node) {

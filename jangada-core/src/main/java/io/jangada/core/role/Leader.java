@@ -20,6 +20,7 @@ import io.jangada.core.replication.Replicator;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.TransferOutcome;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ final class Leader extends Role {
     private final LeaderProposals proposals;
     private final LeadershipTransfer transfer;
     private final MembershipChanges changes;
+    private final IdleCheck idle;
     private final WitnessCompaction witnesses;
     private long intervalNanos;
     private long heartbeatDeadlineNanos;
@@ -50,6 +52,7 @@ final class Leader extends Role {
         this.transfer = new LeadershipTransfer(context, replicator, rounds);
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
+        this.idle = new IdleCheck(context, rounds);
     }
 
     @Override
@@ -73,8 +76,7 @@ final class Leader extends Role {
      */
     @Override
     boolean leaderIsLive() {
-        return rounds.unconfirmedForNanos(context.now())
-                < context.config.timing().electionTimeoutMinNanos();
+        return rounds.isolatedForNanos(context.now()) < context.config.timing().electionTimeoutMinNanos();
     }
 
     /** Returns whether this leader accepts new proposals and changes. */
@@ -124,9 +126,23 @@ final class Leader extends Role {
     // Heartbeats
 
     @Override
+    void contact(NodeId peer, long atNanos) {
+        rounds.contact(peer, atNanos);
+    }
+
+    @Override
+    boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
+        return idle.check(progress(nowNanos), inContact)
+                && reads.isEmpty()
+                && !transfer.blocksWork()
+                && !witnesses.hasOfferFor(inContact)
+                && changes.pause();
+    }
+
+    @Override
     public void onTick(Event.Tick event) {
         boolean diskHangs = context.disk.hangs(context.now()) && !context.isOnlyVoter();
-        boolean isolated = rounds.unconfirmedForNanos(context.now())
+        boolean isolated = rounds.isolatedForNanos(context.now())
                 >= context.config.timing().electionTimeoutMaxNanos();
         if (isolated || diskHangs || transfer.mustStepDown()) {
             // Without a majority or a working disk, this leader can commit nothing for its clients (thesis §6.2).

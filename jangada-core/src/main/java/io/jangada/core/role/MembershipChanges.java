@@ -181,6 +181,18 @@ final class MembershipChanges {
         learners.values().forEach(catchUp -> catchUp.setMaxRoundNanos(nanos));
     }
 
+    /**
+     * Returns whether no change is open or due. Then discards the measurements of the learners, because the time
+     * without heartbeats would count as a slow round.
+     */
+    boolean pause() {
+        if (isOpen() || !withIncarnations(context.membership()).equals(context.membership())) {
+            return false;
+        }
+        learners.clear();
+        return true;
+    }
+
     private void beginOwnChange(Membership current) {
         List<NodeId> ready = new ArrayList<>();
         List<NodeId> tooSlow = new ArrayList<>();

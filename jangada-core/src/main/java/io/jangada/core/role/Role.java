@@ -19,6 +19,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.EventHandler;
+import java.util.function.Predicate;
 
 /**
  * The role of a node in one term. A new object is created for each role and term, so no state of a role outlives it.
@@ -48,6 +49,14 @@ abstract sealed class Role implements EventHandler, MessageHandler permits NonLe
      * that no node deposes a working leader (§6, thesis §4.2.3).
      */
     abstract boolean leaderIsLive();
+
+    /** See {@link io.jangada.core.Raft#contact}. */
+    void contact(NodeId peer, long atNanos) {}
+
+    /** See {@link io.jangada.core.Raft#checkIdle}. */
+    boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
+        return false;
+    }
 
     /** Called once, when this role starts. */
     void enter() {}

@@ -16,6 +16,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Runs each step of a node in its current role, and gives access to the state that {@code Raft} shows. */
 public final class Roles {
@@ -115,5 +116,13 @@ public final class Roles {
     /** Returns the number of messages that were dropped because of their sender or receiver. */
     public long ignoredMessages() {
         return gate.ignored();
+    }
+
+    public void contact(NodeId peer, long atNanos) {
+        transitions.role().contact(peer, atNanos);
+    }
+
+    public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
+        return transitions.role().checkIdle(inContact, nowNanos) && !context.writes.isPending() && damage().isNone();
     }
 }

@@ -9,6 +9,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.replication.Replicator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Lets witnesses compact their logs, by offering them the newest snapshot of this leader.
@@ -45,6 +46,17 @@ final class WitnessCompaction {
                 context.out().send(new SnapshotRequest(context.self(), node, context.term(), snapshot, 0, NO_BYTES));
             }
         });
+    }
+
+    /** Returns whether one of these nodes is a witness that still needs an offer. */
+    boolean hasOfferFor(Predicate<NodeId> nodes) {
+        long index = context.log.snapshotIndex();
+        for (NodeId node : context.others()) {
+            if (context.membership().infoOf(node).isWitness() && nodes.test(node) && mayCompact(node, index)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean mayCompact(NodeId witness, long index) {
