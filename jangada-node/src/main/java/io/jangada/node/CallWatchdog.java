@@ -55,6 +55,11 @@ final class CallWatchdog {
         return nowNanos - nextNanos < 0 ? nextNanos : checkNow(nowNanos);
     }
 
+    /** Returns whether user code runs or waits for a thread. */
+    boolean hasCalls() {
+        return applier.calls().isInCall() || !callbacks.isIdle();
+    }
+
     private synchronized long checkNow(long nowNanos) {
         List<UserCalls.Call> current = new ArrayList<>(callbacks.running());
         applier.calls().borrow(call -> {

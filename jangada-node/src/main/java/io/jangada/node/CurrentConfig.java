@@ -16,12 +16,14 @@ final class CurrentConfig {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentConfig.class);
 
     private final int maxChunkBytes;
+    private final boolean hosted;
     private final Consumer<NodeConfig> listener;
     private volatile NodeConfig config;
 
     /** @param listener gets each new configuration, in order */
-    CurrentConfig(NodeConfig initial, Consumer<NodeConfig> listener) {
+    CurrentConfig(NodeConfig initial, boolean hosted, Consumer<NodeConfig> listener) {
         this.config = initial;
+        this.hosted = hosted;
         this.maxChunkBytes = initial.raft().snapshots().maxChunkBytes();
         this.listener = listener;
     }
@@ -55,6 +57,10 @@ final class CurrentConfig {
         RuntimeSettings next = requireNonNull(change.apply(settings()), "change has returned null");
         if (next.equals(settings())) {
             return;
+        }
+        if (hosted && !next.timing().equals(raft().timing())) {
+            throw new IllegalArgumentException("Cannot change the timing of one group: all groups of a host share"
+                    + " their heartbeats. Restart the hosts with another timing");
         }
         NodeConfig changed = config.withRaft(raft().reconfigured(next.timing(), next.snapshotLimits()))
                 .withRequestTimeout(next.requestTimeout())

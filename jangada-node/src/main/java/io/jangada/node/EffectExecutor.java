@@ -50,6 +50,10 @@ final class EffectExecutor<R> {
         this.passedToApplier = startIndex;
     }
 
+    Transport transport() {
+        return transport;
+    }
+
     OpenRequests<R> requests() {
         return requests;
     }

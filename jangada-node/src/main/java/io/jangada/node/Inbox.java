@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
+import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Inbox<R> {
     private static final int MAX_OPERATIONS = 256;
+    private static final int CHUNK = 128;
 
     /** A report of one of the node's own workers. */
     sealed interface Report {}
@@ -66,10 +68,21 @@ final class Inbox<R> {
     private volatile Runnable signal = () -> {};
 
     Inbox(int capacity) {
+        this(capacity, false);
+    }
+
+    /** @param growing whether the queues get their memory on demand, because the process has many nodes */
+    Inbox(int capacity, boolean growing) {
         this.capacity = capacity;
-        proposals = new MpscAtomicArrayQueue<>(capacity);
-        reads = new MpscAtomicArrayQueue<>(capacity);
-        messages = new MpscAtomicArrayQueue<>(capacity);
+        proposals = queue(capacity, growing);
+        reads = queue(capacity, growing);
+        messages = queue(capacity, growing);
+    }
+
+    private static <T> Queue<T> queue(int capacity, boolean growing) {
+        return growing && capacity > CHUNK
+                ? new MpscChunkedAtomicArrayQueue<>(CHUNK, capacity)
+                : new MpscAtomicArrayQueue<>(capacity);
     }
 
     void onWork(Runnable callback) {

@@ -2,10 +2,12 @@ package io.jangada.node;
 
 import io.jangada.api.StorageSpace;
 import io.jangada.api.spi.Storage;
+import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
 import java.io.IOException;
 import java.util.Queue;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only writer of the log. Each step writes all batches that have queued up since the last one and makes them
@@ -25,6 +27,7 @@ final class Journal implements Worker {
     private final WriteTimer timer;
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(1024);
     private volatile Runnable signal = () -> {};
+    private volatile @Nullable Runnable whenSpaceIsLow;
     private boolean failed;
     private StorageSpace space = StorageSpace.UNLIMITED;
     private boolean measured;
@@ -34,6 +37,20 @@ final class Journal implements Worker {
         this.storage = storage;
         this.inbox = inbox;
         this.timer = new WriteTimer(meters);
+    }
+
+    /**
+     * Ends the measurements of an idle journal while it has ample space. The caller requests them with {@link #wake}.
+     *
+     * @param whenLow runs when the space is no longer ample
+     */
+    void measureOnRequest(Runnable whenLow) {
+        whenSpaceIsLow = whenLow;
+    }
+
+    /** Makes the worker run a step. Thread-safe. */
+    void wake() {
+        signal.run();
     }
 
     /** Queues a batch. Called by the loop. The core's limit for uncommitted bytes bounds the queue. */
@@ -74,6 +91,7 @@ final class Journal implements Worker {
 
     /** Returns the time of the next measurement. A storage without limits is measured only once. */
     private long measureSpace(long nowNanos) {
+        Runnable whenLow = whenSpaceIsLow;
         if (!measured || (!space.isUnlimited() && nowNanos - measuredAtNanos >= SPACE_INTERVAL_BUSY_NANOS)) {
             StorageSpace previous = space;
             space = storage.space();
@@ -82,8 +100,12 @@ final class Journal implements Worker {
             if (!space.equals(previous)) {
                 inbox.space(space);
             }
+            if (whenLow != null && previous.level() == SpaceLevel.AMPLE && space.level() != SpaceLevel.AMPLE) {
+                whenLow.run();
+            }
         }
-        return space.isUnlimited() ? Long.MAX_VALUE : measuredAtNanos + SPACE_INTERVAL_IDLE_NANOS;
+        boolean onRequest = whenLow != null && space.level() == SpaceLevel.AMPLE;
+        return space.isUnlimited() || onRequest ? Long.MAX_VALUE : measuredAtNanos + SPACE_INTERVAL_IDLE_NANOS;
     }
 
     @Override

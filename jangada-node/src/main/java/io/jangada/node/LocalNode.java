@@ -70,8 +70,9 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
         NodeConfig initial = given.withRaft(given.raft().withFreesSpace(stateMachine::freesSpace));
         this.clock = ports.clock();
-        this.inbox = new Inbox<>(initial.inboxCapacity());
-        this.config = new CurrentConfig(initial, inbox::reconfigured);
+        boolean hosted = ports.transport() instanceof GroupTransport;
+        this.inbox = new Inbox<>(initial.inboxCapacity(), hosted);
+        this.config = new CurrentConfig(initial, hosted, inbox::reconfigured);
         Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine);
         Raft raft = stateMachine instanceof Witness
                 ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime())

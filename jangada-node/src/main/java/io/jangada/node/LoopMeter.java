@@ -15,6 +15,8 @@ final class LoopMeter {
     private final EffectExecutor<?> executor;
     private final Meters meters;
     private long nextNanos;
+    /** True if a turn has ended since the last measurement. */
+    private boolean outdated;
 
     LoopMeter(NodeConfig config, EffectExecutor<?> executor, Meters meters) {
         this.config = config;
@@ -29,7 +31,8 @@ final class LoopMeter {
             return;
         }
         meters.each(listener -> listener.loopWorked(endNanos - startNanos));
-        if (endNanos - nextNanos >= 0) {
+        outdated = endNanos - nextNanos < 0;
+        if (!outdated) {
             nextNanos = endNanos + INTERVAL_NANOS;
             int open = executor.requests().proposals().size();
             long unapplied = executor.unapplied();
@@ -37,6 +40,11 @@ final class LoopMeter {
                     listener.queuesMeasured(open, config.inboxCapacity(), unapplied, config.maxUnappliedEntries()));
             members.forEach(member -> measure(member, status.lastIndex()));
         }
+    }
+
+    /** Returns the time of the last measurement before an idle period, so that no gauge keeps an outdated value. */
+    long deadlineNanos() {
+        return outdated && meters.isOn() ? nextNanos : Long.MAX_VALUE;
     }
 
     private void measure(PeerProgress member, long lastIndex) {

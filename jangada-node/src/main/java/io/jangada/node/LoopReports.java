@@ -15,6 +15,7 @@ import io.jangada.core.model.PeerProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,11 @@ final class LoopReports {
         }
     }
 
+    /** Records a heartbeat of the leader's host. */
+    void leaderContact(long atNanos) {
+        leaderHeard(Math.max(leaderHeardAtNanos, atNanos));
+    }
+
     private void leaderHeard(long nowNanos) {
         leaderHeardAtNanos = nowNanos;
         if (!heardFromLeader) {
@@ -80,14 +86,13 @@ final class LoopReports {
         }
     }
 
-    /** Returns the age of the last message of a leader. Thread-safe. */
-    Optional<Duration> sinceLeaderContact(boolean leads, long nowNanos) {
+    /** Returns the age of the last message of a leader or its host. Thread-safe. */
+    Optional<Duration> sinceLeaderContact(boolean leads, OptionalLong hostHeardAtNanos, long nowNanos) {
         if (leads) {
             return Optional.of(Duration.ZERO);
         }
-        return heardFromLeader
-                ? Optional.of(Duration.ofNanos(Math.max(0, nowNanos - leaderHeardAtNanos)))
-                : Optional.empty();
+        long heardAtNanos = Math.max(leaderHeardAtNanos, hostHeardAtNanos.orElse(Long.MIN_VALUE));
+        return heardFromLeader ? Optional.of(Duration.ofNanos(Math.max(0, nowNanos - heardAtNanos))) : Optional.empty();
     }
 
     /** Returns the latest progress of the other members. Thread-safe. */

@@ -44,12 +44,12 @@ final class NodeLoop<R> implements Worker {
     private final LoopReports reports;
     private final LoopMeter meter;
     private final RemovalCheck removal;
+    private final LoopTimers timers;
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
     private RaftStatus raftStatus;
 
     private volatile NodeStatus status;
-    private volatile @Nullable CallWatchdog watchdog;
 
     NodeLoop(
             NodeConfig config, Raft raft, Inbox<R> inbox, EffectExecutor<R> executor, Workers<R> workers, Clock clock) {
@@ -63,6 +63,9 @@ final class NodeLoop<R> implements Worker {
         this.disk = new DiskMonitor(raftStatus.self());
         this.reports = new LoopReports(config, workers.monitor());
         this.meter = new LoopMeter(config, executor, workers.monitor().meters());
+        this.timers = executor.transport() instanceof GroupTransport shared
+                ? shared.timersFor(raft, inbox, workers.journal(), reports, meter)
+                : new LoopTimers(raft);
         this.status = statusOf(Health.RUNNING);
         this.intake = new RequestIntake<>(config, inbox, executor, disk, clock, this);
     }
@@ -98,7 +101,7 @@ final class NodeLoop<R> implements Worker {
 
     /** Returns the age of the last message of a leader. Thread-safe. */
     Optional<Duration> sinceLeaderContact() {
-        return reports.sinceLeaderContact(status.raft().leads(), clock.nanoTime());
+        return reports.sinceLeaderContact(status.raft().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
     }
 
     /** Returns the protocol's part of the status. Only for the thread of the loop. */
@@ -120,12 +123,7 @@ final class NodeLoop<R> implements Worker {
 
     /** Makes this loop run the checks of a watchdog. Only a node with threads of its own needs one. */
     void watchCalls(CallWatchdog calls) {
-        watchdog = calls;
-    }
-
-    private long checkCalls(long nowNanos) {
-        CallWatchdog calls = watchdog;
-        return calls == null ? Long.MAX_VALUE : calls.check(nowNanos);
+        timers.watchCalls(calls);
     }
 
     @Override
@@ -144,17 +142,19 @@ final class NodeLoop<R> implements Worker {
         Failure why = failure;
         if (why != null) {
             rejectEverything(why);
-            return checkCalls(clock.nanoTime());
+            return timers.checkCalls(clock.nanoTime());
         }
         long endNanos = clock.nanoTime();
         meter.turnEnded(raftStatus, reports.progress(), nowNanos, endNanos);
-        long deadline = Math.min(raft.nextDeadline(), executor.requests().nextDeadline(endNanos));
+        long deadline =
+                Math.min(timers.turnEnded(raftStatus), executor.requests().nextDeadline(endNanos));
         deadline = Math.min(deadline, dueNanos);
-        return inbox.isEmpty() ? Math.min(deadline, checkCalls(endNanos)) : nowNanos;
+        return inbox.isEmpty() ? Math.min(deadline, timers.beforeWaiting(endNanos)) : nowNanos;
     }
 
     /** Returns the time at which the timers or the check for a removal need the next turn. */
     private long turn() {
+        timers.turnStarts();
         takeReports();
         takeMessages();
         intake.takeAll();
@@ -162,7 +162,7 @@ final class NodeLoop<R> implements Worker {
             // Reads that need no round of heartbeats are ready without a step.
             executor.passReachedRequests();
         }
-        if (raft.nextDeadline() - clock.nanoTime() <= 0) {
+        if (timers.isTickDue(raftStatus, clock.nanoTime())) {
             step(TICK);
         }
         long nowNanos = clock.nanoTime();
@@ -317,6 +317,7 @@ final class NodeLoop<R> implements Worker {
     }
 
     private void failRequests(Supplier<RaftException> notSubmitted) {
+        timers.stopped();
         executor.requests().failAll(notSubmitted);
         intake.failAll(notSubmitted);
     }

@@ -82,6 +82,11 @@ final class UserCalls {
         abandoned = true;
     }
 
+    /** Returns whether the worker is in a call. Thread-safe. */
+    boolean isInCall() {
+        return state.getAcquire() != OUTSIDE;
+    }
+
     /** Returns whether this thread is in a call of the worker. */
     boolean isIn(Thread other) {
         return state.getAcquire() != OUTSIDE && other.equals(thread);

@@ -51,6 +51,8 @@ public final class WorkerPool implements AutoCloseable {
         USER
     }
 
+    private static final ThreadLocal<@Nullable WorkerPool> OWNER = new ThreadLocal<>();
+
     private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
     private final List<ExecutorService> fixed = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer;
@@ -101,9 +103,19 @@ public final class WorkerPool implements AutoCloseable {
         executors.put(kind, executor);
     }
 
-    private static ThreadFactory named(String name) {
+    private ThreadFactory named(String name) {
         AtomicInteger number = new AtomicInteger();
-        return task -> new Thread(task, name + "-" + number.incrementAndGet());
+        return task -> new Thread(
+                () -> {
+                    OWNER.set(this);
+                    task.run();
+                },
+                name + "-" + number.incrementAndGet());
+    }
+
+    /** Returns whether the calling thread belongs to this pool. It must then not wait for the nodes of the pool. */
+    public boolean ownsCurrentThread() {
+        return OWNER.get() == this;
     }
 
     WorkerRunner runnerFor(Worker worker, Kind kind, Clock clock) {
