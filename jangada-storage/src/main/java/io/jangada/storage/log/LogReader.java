@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogReader implements Closeable {
     private static final int MIN_WINDOW_BYTES = 8 << 10;
     private static final int MAX_WINDOW_BYTES = 256 << 10;
+    private static final int SMALL_SEGMENT_BYTES = 1 << 20;
     private static final int CHUNK_ENTRIES = 1 << 10;
 
     /** An open file and the memory to read it. Only one thread uses it at a time. */
@@ -200,7 +201,9 @@ public final class LogReader implements Closeable {
     }
 
     private static int windowBytes(DiskFile file) throws IOException {
-        return (int) Math.min(MAX_WINDOW_BYTES, Blocks.roundUp(Math.max(1, file.size())));
+        // The window stays allocated, and a process can have thousands of logs with small segments.
+        int limit = file.size() < SMALL_SEGMENT_BYTES ? MAX_WINDOW_BYTES / 4 : MAX_WINDOW_BYTES;
+        return (int) Math.min(limit, Blocks.roundUp(Math.max(1, file.size())));
     }
 
     private void giveBack(ReadFile file) throws IOException {
