@@ -14,9 +14,10 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The settings for the identity and the connections of a node. */
+/** The settings for the identity and the connections of a node or a host. */
 final class Endpoint {
     ClusterId cluster = new ClusterId(1);
 
@@ -45,6 +46,17 @@ final class Endpoint {
                     "The identity of this node is missing. Set it with self(id, \"host:port\")");
         }
         return self;
+    }
+
+    String address() {
+        return address;
+    }
+
+    void readAddressesWith(Function<String, @Nullable String> reader) {
+        addressReader = text -> {
+            String hostAndPort = reader.apply(text);
+            return hostAndPort == null ? null : AddressReader.HOST_AND_PORT.read(hostAndPort);
+        };
     }
 
     void use(LocalNetwork network) {

@@ -14,7 +14,6 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.WorkerPool;
-import io.jangada.transport.AddressReader;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,24 +37,37 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Required are {@link #self}, {@link #directory}, and the other members with {@link #peer}, unless the node joins a
  * running group ({@link #join}). Settings that Javadoc calls "the same on all nodes" are not compared by the nodes. A
- * builder starts one node. It is not thread-safe.
+ * builder starts one node. It is not thread-safe. For many groups in one process, see {@link RaftHost}.
  *
  * @param <R> the result of a command
  */
 public final class Jangada<R> {
     private final StateMachine<R> stateMachine;
-    private final NodeSettings settings = new NodeSettings();
+    private final NodeSettings settings;
     private final Endpoint endpoint = new Endpoint();
-    private final StoreSettings stores = new StoreSettings();
+    private final StoreSettings stores;
+    private final @Nullable HostedStart<R> onHost;
     private @Nullable Executor executor;
 
-    private Jangada(StateMachine<R> stateMachine) {
+    /** Starts the node on a host. */
+    interface HostedStart<R> {
+        RaftNode<R> start() throws IOException;
+    }
+
+    Jangada(
+            StateMachine<R> stateMachine,
+            NodeSettings settings,
+            StoreSettings stores,
+            @Nullable HostedStart<R> onHost) {
         this.stateMachine = requireNonNull(stateMachine, "stateMachine");
+        this.settings = settings;
+        this.stores = stores;
+        this.onHost = onHost;
     }
 
     /** Returns a builder for a node that replicates a state machine. Each node needs its own state machine object. */
     public static <R> Jangada<R> builder(StateMachine<R> stateMachine) {
-        return new Jangada<>(stateMachine);
+        return new Jangada<>(stateMachine, new NodeSettings(), new StoreSettings(), null);
     }
 
     /**
@@ -63,6 +75,7 @@ public final class Jangada<R> {
      * folders of other clusters.
      */
     public Jangada<R> cluster(ClusterId id) {
+        requireNoHost("cluster");
         endpoint.cluster = requireNonNull(id, "id");
         return this;
     }
@@ -75,6 +88,7 @@ public final class Jangada<R> {
      *     {@link #listen} sets another one
      */
     public Jangada<R> self(NodeId id, String address) {
+        requireNoHost("self");
         settings.name(id, address);
         endpoint.identify(id, address);
         return this;
@@ -85,6 +99,7 @@ public final class Jangada<R> {
      * all addresses of the machine.
      */
     public Jangada<R> listen(String address) {
+        requireNoHost("listen");
         endpoint.listen = Endpoint.checked(address);
         return this;
     }
@@ -128,11 +143,8 @@ public final class Jangada<R> {
      * {@code host:port}, or null if there is none. It is called by any thread and must be fast.
      */
     public Jangada<R> addressReader(Function<String, @Nullable String> reader) {
-        requireNonNull(reader, "reader");
-        endpoint.addressReader = text -> {
-            String address = reader.apply(text);
-            return address == null ? null : AddressReader.HOST_AND_PORT.read(address);
-        };
+        requireNoHost("addressReader");
+        endpoint.readAddressesWith(requireNonNull(reader, "reader"));
         return this;
     }
 
@@ -144,6 +156,7 @@ public final class Jangada<R> {
      * @param action gets the reason. It is called on a thread of the transport, possibly often
      */
     public Jangada<R> whenDisowned(Consumer<String> action) {
+        requireNoHost("whenDisowned");
         endpoint.whenDisowned = requireNonNull(action, "action");
         return this;
     }
@@ -162,6 +175,7 @@ public final class Jangada<R> {
      * share a folder. Required, unless {@link #inMemory} is called.
      */
     public Jangada<R> directory(Path path) {
+        requireNoHost("directory");
         stores.useFolder(requireNonNull(path, "path"));
         return this;
     }
@@ -172,6 +186,7 @@ public final class Jangada<R> {
      * one.
      */
     public Jangada<R> inMemory() {
+        requireNoHost("inMemory");
         stores.useMemory();
         return this;
     }
@@ -181,6 +196,7 @@ public final class Jangada<R> {
      * and its addresses have no meaning.
      */
     public Jangada<R> network(LocalNetwork value) {
+        requireNoHost("network");
         endpoint.use(requireNonNull(value, "value"));
         return this;
     }
@@ -194,6 +210,7 @@ public final class Jangada<R> {
      * }</pre>
      */
     public Jangada<R> tls(PeerTls value) {
+        requireNoHost("tls");
         endpoint.tls = requireNonNull(value, "value");
         return this;
     }
@@ -211,6 +228,7 @@ public final class Jangada<R> {
 
     /** Sets the heartbeat interval and the election timeouts, the same on all nodes. */
     public Jangada<R> timing(Timing value) {
+        requireNoHost("timing");
         settings.timing = requireNonNull(value, "value");
         return this;
     }
@@ -287,6 +305,7 @@ public final class Jangada<R> {
 
     /** Replaces TCP by a custom transport. It cannot be combined with {@link #tls}. */
     public Jangada<R> transport(TransportFactory factory) {
+        requireNoHost("transport");
         endpoint.use(requireNonNull(factory, "factory"));
         return this;
     }
@@ -296,6 +315,7 @@ public final class Jangada<R> {
      * node. {@link WorkerPool#on} lists the requirements. Shut the executor down after the node is closed.
      */
     public Jangada<R> executor(Executor value) {
+        requireNoHost("executor");
         executor = requireNonNull(value, "value");
         return this;
     }
@@ -308,6 +328,15 @@ public final class Jangada<R> {
      * @throws IllegalStateException if a required setting is missing
      */
     public RaftNode<R> start() throws IOException {
-        return NodeStart.run(stateMachine, settings, stores, new OwnSite(endpoint, executor));
+        return onHost != null
+                ? onHost.start()
+                : NodeStart.run(stateMachine, settings, stores, new OwnSite(endpoint, executor));
+    }
+
+    private void requireNoHost(String setting) {
+        if (onHost != null) {
+            throw new IllegalStateException("Cannot call " + setting
+                    + "() for one group: all groups of a host share this setting. Use RaftHost.builder()");
+        }
     }
 }

@@ -39,6 +39,24 @@ final class NodeSettings {
     Duration requestTimeout = Duration.ofSeconds(5);
     boolean stopsWhenRemoved;
 
+    /** Returns the defaults on a host, where each group keeps less of its log in memory and on disk. */
+    static NodeSettings forManyGroups() {
+        NodeSettings settings = new NodeSettings();
+        Limits usual = Limits.DEFAULT;
+        settings.limits = new Limits(
+                usual.maxCommandBytes(),
+                usual.maxAppendBytes(),
+                usual.maxInflightAppends(),
+                usual.maxInflightBytes(),
+                usual.maxUncommittedBytes(),
+                256 << 10,
+                usual.maxPendingReads());
+        settings.snapshotPolicy = new SnapshotPolicy(10_000, 4 << 20);
+        settings.snapshotLimits = new SnapshotLimits(
+                1_000, SnapshotLimits.DEFAULT.maxChunkBytes(), SnapshotLimits.DEFAULT.bytesPerSecond());
+        return settings;
+    }
+
     void name(NodeId id, String address) {
         if (addresses.putIfAbsent(Endpoint.checked(id), Endpoint.checked(address)) != null) {
             throw new IllegalArgumentException("Node " + id + " is named twice. Call self or peer once for each node");

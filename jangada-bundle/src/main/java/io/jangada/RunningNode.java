@@ -27,6 +27,7 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     private final Resources services;
 
     private final Resources files;
+    private volatile Runnable afterClose = () -> {};
 
     RunningNode(
             LocalNode<R> node,
@@ -53,6 +54,11 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
         return node.changeMembership(change, timeout);
     }
 
+    /** Sets an action that runs after the node and its parts are closed. */
+    void afterClose(Runnable action) {
+        afterClose = action;
+    }
+
     /** Makes the node close itself when it is removed from its group. */
     void closeWhenRemoved() {
         // A new thread, because close() waits for the thread that calls observers.
@@ -77,6 +83,7 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     public void close() {
         super.close();
         Resources all = new Resources();
+        all.add(afterClose::run);
         // If a thread still waits for a hanging disk, the folder stays locked, so that no other node writes to it.
         if (!node.usesPorts()) {
             all.add(files);

@@ -36,6 +36,10 @@ final class StoreSettings {
 
     record Stores(Storage log, SnapshotStore snapshots) {}
 
+    void use(StoreFactory<Disk> source) {
+        disk = source;
+    }
+
     void useFolder(Path path) {
         disk = owner -> RealDisk.open(path);
     }

@@ -1,0 +1,166 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.SharedTransport;
+import io.jangada.node.WorkerPool;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.transport.PeerTls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Builds and starts one {@link RaftHost}. Required are {@link #self} and {@link #directory}. Not thread-safe. */
+public final class HostBuilder {
+    private final Endpoint endpoint = new Endpoint();
+    private final NodeSettings defaults = NodeSettings.forManyGroups();
+    /** Small files and buffers, and no thread to prepare a segment, because each group has its own. */
+    private LogOptions logOptions = new LogOptions(
+            256 << 10, 32 << 10, 1, LogOptions.DEFAULT.folderIds(), Runnable::run, LogOptions.DEFAULT.reserveBytes());
+
+    private WorkerPool.Sizes threads =
+            new WorkerPool.Sizes(Math.max(2, Runtime.getRuntime().availableProcessors()), 8, 4);
+    private @Nullable HostFolder folder;
+
+    HostBuilder() {}
+
+    /** Sets the identity and the address that this host has in all its groups. See {@link Jangada#self}. */
+    public HostBuilder self(NodeId id, String address) {
+        endpoint.identify(id, address);
+        return this;
+    }
+
+    /** Sets the folder for the data of all groups. It is created if it does not exist. */
+    public HostBuilder directory(Path path) {
+        folder = new HostFolder.OnDisk(requireNonNull(path, "path"));
+        return this;
+    }
+
+    /** Keeps the data of all groups in memory until the host is closed, for tests. */
+    public HostBuilder inMemory() {
+        folder = new HostFolder.InMemory();
+        return this;
+    }
+
+    /** See {@link Jangada#cluster}. */
+    public HostBuilder cluster(ClusterId id) {
+        endpoint.cluster = requireNonNull(id, "id");
+        return this;
+    }
+
+    /** See {@link Jangada#listen}. */
+    public HostBuilder listen(String address) {
+        endpoint.listen = Endpoint.checked(address);
+        return this;
+    }
+
+    /** See {@link Jangada#tls}. */
+    public HostBuilder tls(PeerTls value) {
+        endpoint.tls = requireNonNull(value, "value");
+        return this;
+    }
+
+    /** See {@link Jangada#network}. */
+    public HostBuilder network(LocalNetwork value) {
+        endpoint.use(requireNonNull(value, "value"));
+        return this;
+    }
+
+    /** Replaces TCP by a custom transport, which must implement {@link Transport#unregister}. */
+    public HostBuilder transport(TransportFactory factory) {
+        endpoint.use(requireNonNull(factory, "factory"));
+        return this;
+    }
+
+    /** See {@link Jangada#addressReader}. */
+    public HostBuilder addressReader(Function<String, @Nullable String> reader) {
+        endpoint.readAddressesWith(requireNonNull(reader, "reader"));
+        return this;
+    }
+
+    /** See {@link Jangada#whenDisowned}. */
+    public HostBuilder whenDisowned(Consumer<String> action) {
+        endpoint.whenDisowned = requireNonNull(action, "action");
+        return this;
+    }
+
+    /** Sets the heartbeat interval and the election timeouts of all groups, the same on all hosts. */
+    public HostBuilder timing(Timing value) {
+        defaults.timing = requireNonNull(value, "value");
+        return this;
+    }
+
+    /** Sets the default limits of each group. No group can have larger commands or messages. */
+    public HostBuilder limits(Limits value) {
+        defaults.limits = requireNonNull(value, "value");
+        return this;
+    }
+
+    /** Sets the size of a log file. The default is 256 KiB. Larger files need fewer syncs but more space. */
+    public HostBuilder segmentBytes(int bytes) {
+        logOptions = logOptions.withSegmentBytes(bytes);
+        return this;
+    }
+
+    /** Sets the numbers of threads. The defaults are one loop for each processor but at least 2, then 8 and 4. */
+    public HostBuilder threads(WorkerPool.Sizes value) {
+        threads = requireNonNull(value, "value");
+        return this;
+    }
+
+    /**
+     * Opens the folder and listens for other hosts. Starts no group.
+     *
+     * @throws IOException if the folder or the address cannot be used. The message says why and what to do
+     * @throws IllegalStateException if a required setting is missing
+     */
+    public RaftHost start() throws IOException {
+        NodeId self = endpoint.self();
+        HostFolder data = folder;
+        if (data == null) {
+            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
+        }
+        Resources opened = new Resources();
+        try {
+            GroupCatalog catalog =
+                    GroupCatalog.open(data.openCatalog(), new LogIdentity(endpoint.cluster, self), opened);
+            // A crash may have interrupted a removal.
+            for (GroupId removed : catalog.removed()) {
+                data.delete(removed);
+            }
+            WorkerPool pool = WorkerPool.start("jangada-" + self, threads);
+            opened.add(pool::close);
+            Transport transport = endpoint.open(defaults, catalog.incarnation());
+            opened.add(transport::close);
+            SharedTransport shared = SharedTransport.start(self, transport, defaults.timing, pool, Clock.SYSTEM);
+            opened.add(shared::close);
+            return new RaftHost(
+                    new HostParts(
+                            endpoint.cluster,
+                            self,
+                            endpoint.address(),
+                            endpoint.addressReader,
+                            defaults.timing,
+                            defaults.limits,
+                            logOptions,
+                            data,
+                            catalog,
+                            shared,
+                            pool),
+                    opened);
+        } catch (Throwable e) {
+            opened.closeAfter(e);
+            throw e;
+        }
+    }
+}

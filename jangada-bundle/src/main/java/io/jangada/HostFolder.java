@@ -1,0 +1,75 @@
+package io.jangada;
+
+import io.jangada.api.GroupId;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.disk.RealDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** The data of a host: the catalog in {@code host}, and an ordinary data folder for each group in {@code groups}. */
+sealed interface HostFolder {
+    Disk openCatalog() throws IOException;
+
+    Disk open(GroupId group) throws IOException;
+
+    /** Deletes the data of a group, if it has any. */
+    void delete(GroupId group) throws IOException;
+
+    record OnDisk(Path path) implements HostFolder {
+        @Override
+        public Disk openCatalog() throws IOException {
+            List<String> names = RealDisk.open(path).list();
+            if (!names.contains("host") && !List.of("lost+found").containsAll(names)) {
+                throw new IOException("Cannot use " + path + " for a host: it contains '" + names.get(0)
+                        + "', but no folder 'host'. Use an empty folder, or the complete folder of this host");
+            }
+            return RealDisk.open(path.resolve("host"));
+        }
+
+        @Override
+        public Disk open(GroupId group) throws IOException {
+            return RealDisk.open(of(group));
+        }
+
+        @Override
+        public void delete(GroupId group) throws IOException {
+            if (Files.exists(of(group))) {
+                try (Stream<Path> files = Files.walk(of(group))) {
+                    for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                        Files.delete(file);
+                    }
+                }
+            }
+        }
+
+        private Path of(GroupId group) {
+            return path.resolve("groups").resolve(group.toString());
+        }
+    }
+
+    final class InMemory implements HostFolder {
+        private final Map<GroupId, Disk> disks = new ConcurrentHashMap<>();
+
+        @Override
+        public Disk openCatalog() {
+            return new MemoryDisk();
+        }
+
+        @Override
+        public Disk open(GroupId group) {
+            return disks.computeIfAbsent(group, key -> new MemoryDisk());
+        }
+
+        @Override
+        public void delete(GroupId group) {
+            disks.remove(group);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.jangada;
+
+import io.jangada.api.ClusterId;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.SharedTransport;
+import io.jangada.node.WorkerPool;
+import io.jangada.storage.LogOptions;
+import io.jangada.transport.AddressReader;
+
+/** The settings and the parts that the groups of a host share. */
+record HostParts(
+        ClusterId cluster,
+        NodeId self,
+        String address,
+        AddressReader addressReader,
+        Timing timing,
+        Limits limits,
+        LogOptions logOptions,
+        HostFolder folder,
+        GroupCatalog catalog,
+        SharedTransport transport,
+        WorkerPool pool) {
+    /** Returns the default settings of a group. */
+    NodeSettings nodeSettings() {
+        NodeSettings settings = NodeSettings.forManyGroups();
+        settings.name(self, address);
+        settings.timing = timing;
+        settings.limits = limits;
+        return settings;
+    }
+
+    /** Returns the default stores of a group. */
+    StoreSettings storeSettings() {
+        StoreSettings stores = new StoreSettings();
+        stores.use(owner -> folder.open(owner.group()));
+        stores.logOptions = logOptions;
+        return stores;
+    }
+}

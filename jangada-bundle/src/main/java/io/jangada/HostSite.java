@@ -1,0 +1,31 @@
+package io.jangada;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.Storage;
+import io.jangada.node.LocalNode;
+import io.jangada.transport.AddressReader;
+import java.io.IOException;
+
+/** The site of a group on a host. */
+record HostSite(HostParts host, GroupId group) implements Site {
+    @Override
+    public StoreOwner owner() {
+        return new StoreOwner(host.cluster(), host.self(), group);
+    }
+
+    @Override
+    public AddressReader addressReader() {
+        return host.addressReader();
+    }
+
+    @Override
+    public Connection connect(NodeSettings settings, Storage log) throws IOException {
+        host.catalog().admit(group, log.incarnation());
+        return new Connection(host.transport().forGroup(group), host.catalog().incarnation());
+    }
+
+    @Override
+    public void start(LocalNode<?> node, Resources opened) {
+        node.start(host.pool());
+    }
+}

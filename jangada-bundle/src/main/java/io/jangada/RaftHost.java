@@ -1,0 +1,214 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.node.SharedTransport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the nodes of many groups in one process. They share one address, the connections, the threads and the
+ * heartbeats.
+ *
+ * <pre>{@code
+ * RaftHost host = RaftHost.builder().self(NodeId.of(1), "10.0.0.1:7000").directory(Path.of("host-1")).start();
+ * RaftNode<Long> node = host.group(new GroupId(7), new Counter())
+ *         .peer(NodeId.of(2), "10.0.0.2:7000")
+ *         .peer(NodeId.of(3), "10.0.0.3:7000")
+ *         .start();
+ * }</pre>
+ *
+ * <p>Closing a node stops its group on this host and keeps the data. Thread-safe; different groups can start and stop
+ * at the same time.
+ */
+public final class RaftHost implements AutoCloseable {
+    /** The maximum number of running groups. Their states must fit into one heartbeat. */
+    public static final int MAX_GROUPS = 10_000;
+
+    private final HostParts parts;
+    private final Resources opened;
+    /** The latest node of each group. It may be closed. */
+    private final Map<GroupId, RunningNode<?>> nodes = new HashMap<>();
+    /** The groups that are being started or removed. */
+    private final Set<GroupId> changing = new HashSet<>();
+
+    private boolean closed;
+
+    RaftHost(HostParts parts, Resources opened) {
+        this.parts = parts;
+        this.opened = opened;
+    }
+
+    /** Returns a builder for a host. */
+    public static HostBuilder builder() {
+        return new HostBuilder();
+    }
+
+    /**
+     * Returns a builder for the node of a group on this host. Its {@link Jangada#start} creates the group, or continues
+     * with the data that the host has. The builder rejects settings that belong to the host, such as the address.
+     *
+     * @param group the same on all members; not 0
+     */
+    public <R> Jangada<R> group(GroupId group, StateMachine<R> stateMachine) {
+        if (requireNonNull(group, "group").equals(SharedTransport.HOST_GROUP)) {
+            throw new IllegalArgumentException("Group 0 is reserved for the heartbeats of hosts. Use another id");
+        }
+        NodeSettings settings = parts.nodeSettings();
+        StoreSettings stores = parts.storeSettings();
+        return new Jangada<>(stateMachine, settings, stores, () -> start(group, stateMachine, settings, stores));
+    }
+
+    private <R> RaftNode<R> start(
+            GroupId group, StateMachine<R> stateMachine, NodeSettings settings, StoreSettings stores)
+            throws IOException {
+        if (settings.transportLimits().maxFrameBytes()
+                > parts.nodeSettings().transportLimits().maxFrameBytes()) {
+            throw cannotStart(group, "its messages are larger than those of the host. Raise HostBuilder.limits");
+        }
+        RunningNode<?> previous = beginChange(group);
+        try {
+            if (previous != null) {
+                if (!isClosed(previous)) {
+                    throw cannotStart(group, "it already runs on this host. Close its node first");
+                }
+                // Waits for another thread that still closes the node.
+                previous.close();
+            }
+            if (parts.catalog().isRemoved(group)) {
+                throw cannotStart(
+                        group, "it was removed from this host, with its votes and entries. Use another id or host");
+            }
+            requireRoom(group);
+            RunningNode<R> node = NodeStart.run(stateMachine, settings, stores, new HostSite(parts, group));
+            synchronized (this) {
+                nodes.put(group, node);
+            }
+            node.afterClose(() -> forget(group, node));
+            return node;
+        } finally {
+            endChange(group);
+        }
+    }
+
+    private synchronized void requireRoom(GroupId group) {
+        if (nodes.size() + changing.size() > MAX_GROUPS) {
+            throw cannotStart(group, "a host runs at most " + MAX_GROUPS + " groups. Use another host");
+        }
+    }
+
+    private synchronized void forget(GroupId group, RunningNode<?> node) {
+        nodes.remove(group, node);
+    }
+
+    private static IllegalStateException cannotStart(GroupId group, String why) {
+        return new IllegalStateException("Cannot start group " + group + ": " + why);
+    }
+
+    private static boolean isClosed(RaftNode<?> node) {
+        return node.status().health() == NodeStatus.Health.CLOSED;
+    }
+
+    /** Returns the groups that have data on this host, running or not, ordered by id. Start them after a restart. */
+    public List<GroupId> groups() {
+        return parts.catalog().groups();
+    }
+
+    /** Returns the node of a group, or empty if it is not started or is closed. */
+    public synchronized Optional<RaftNode<?>> node(GroupId group) {
+        RaftNode<?> node = nodes.get(requireNonNull(group, "group"));
+        return node == null || isClosed(node) ? Optional.empty() : Optional.of(node);
+    }
+
+    /**
+     * Closes the node of a group and deletes its data, except in custom stores. If the group continues on other hosts,
+     * first remove this member with {@link RaftNode#changeMembership}.
+     *
+     * <p>The group can never return to this host: without its votes and entries, the node could help to elect a leader
+     * that lacks committed entries.
+     *
+     * @return false if this host does not have the group
+     */
+    public boolean remove(GroupId group) throws IOException {
+        RunningNode<?> node = beginChange(requireNonNull(group, "group"));
+        try {
+            if (!parts.catalog().contains(group)) {
+                return false;
+            }
+            if (node != null) {
+                node.close();
+            }
+            parts.catalog().remove(group);
+            parts.folder().delete(group);
+            return true;
+        } finally {
+            endChange(group);
+        }
+    }
+
+    /** Excludes other changes of the group, and returns its latest node. */
+    private synchronized @Nullable RunningNode<?> beginChange(GroupId group) {
+        if (closed) {
+            throw new IllegalStateException("Cannot change group " + group + ": the host is closed. Start a new host");
+        }
+        if (!changing.add(group)) {
+            throw new IllegalStateException(
+                    "Cannot change group " + group + ": another call starts or removes it. Wait for that call");
+        }
+        return nodes.get(group);
+    }
+
+    private synchronized void endChange(GroupId group) {
+        changing.remove(group);
+        notifyAll();
+    }
+
+    /**
+     * Closes all nodes, the connections and the threads. Waits for groups that are being started or removed.
+     *
+     * @throws IllegalStateException if a thread of the host calls this, in a callback
+     */
+    @Override
+    public void close() {
+        if (parts.pool().ownsCurrentThread()) {
+            throw new IllegalStateException("close() cannot be called in a callback, because it waits for the threads"
+                    + " of the host, and this is one of them; call it on another thread");
+        }
+        Resources all = new Resources();
+        all.add(opened);
+        endChanges().forEach(node -> all.add(node::close));
+        try {
+            all.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot close the folder of the host. The next start verifies it", e);
+        }
+    }
+
+    /** Rejects further changes, waits for the current ones, and returns the nodes. */
+    private synchronized List<RunningNode<?>> endChanges() {
+        closed = true;
+        boolean interrupted = false;
+        while (!changing.isEmpty()) {
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return List.copyOf(nodes.values());
+    }
+}

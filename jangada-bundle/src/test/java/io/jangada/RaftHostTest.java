@@ -1,0 +1,192 @@
+package io.jangada;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.RaftException;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.WorkerPool;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.KeyedCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Creates, lists and removes groups on hosts with real folders and sockets. */
+@Timeout(120)
+class RaftHostTest {
+    private static final GroupId FIRST = new GroupId(1);
+    private static final GroupId SECOND = new GroupId(2);
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final byte[] LINE = {'a'};
+
+    private final Path folder;
+    private final List<RaftHost> hosts = new ArrayList<>();
+
+    RaftHostTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stop() {
+        hosts.forEach(RaftHost::close);
+    }
+
+    private HostBuilder builder() {
+        return RaftHost.builder().self(NodeId.of(1), "127.0.0.1:0").directory(folder);
+    }
+
+    private RaftHost start(HostBuilder builder) throws IOException {
+        RaftHost host = builder.start();
+        hosts.add(host);
+        return host;
+    }
+
+    private static RaftNode<String> alone(RaftHost host, GroupId group) throws IOException {
+        return host.group(group, new Lines()).requestTimeout(LONG).start();
+    }
+
+    @Test
+    void groupsKeepTheirDataUntilTheyAreRemoved() throws IOException {
+        RaftHost before = start(builder());
+        try (RaftNode<String> node = alone(before, FIRST)) {
+            assertThat(node.propose(LINE).join()).isEqualTo("1");
+            assertThat(before.node(FIRST)).containsSame(node);
+        }
+        assertThat(before.node(FIRST)).isEmpty();
+        assertThat(alone(before, FIRST).propose(LINE).join()).isEqualTo("2");
+        RaftNode<String> second = alone(before, SECOND);
+        assertThat(second.propose(LINE).join()).isEqualTo("1");
+        assertThat(before.groups()).containsExactly(FIRST, SECOND);
+
+        assertThat(before.remove(SECOND)).isTrue();
+        assertThat(before.remove(SECOND)).isFalse();
+        assertThat(second.status().health()).isEqualTo(NodeStatus.Health.CLOSED);
+        assertThat(folder.resolve("groups/2")).doesNotExist();
+        before.close();
+
+        Path interruptedRemoval = Files.createDirectory(folder.resolve("groups/2"));
+        RaftHost after = start(builder());
+        assertThat(interruptedRemoval).doesNotExist();
+        assertThat(after.groups()).containsExactly(FIRST);
+        assertThat(alone(after, FIRST).propose(LINE).join()).isEqualTo("3");
+        assertThatThrownBy(() -> alone(after, SECOND)).hasMessageContaining("was removed from this host");
+        assertThat(alone(after, new GroupId(3)).propose(LINE).join()).isEqualTo("1");
+    }
+
+    @Test
+    void lostDataIsDetected() throws IOException {
+        RaftHost host = start(builder());
+        alone(host, FIRST).close();
+        Files.move(folder.resolve("groups/1"), folder.resolve("groups/moved"));
+        assertThatThrownBy(() -> alone(host, FIRST)).hasMessageContaining("deleted or replaced");
+
+        host.close();
+        Files.move(folder.resolve("host"), folder.resolve("moved"));
+        assertThatThrownBy(builder()::start).hasMessageContaining("no folder 'host'");
+    }
+
+    @Test
+    void mistakesAreRejected() throws IOException {
+        RaftHost host = start(builder());
+        RaftNode<String> node = alone(host, FIRST);
+        Jangada<String> second = host.group(SECOND, new Lines());
+
+        assertThatThrownBy(builder()::start).hasMessageContaining("in use");
+        assertThatThrownBy(RaftHost.builder()::start).hasMessageContaining("self(");
+        assertThatThrownBy(() -> alone(host, FIRST)).hasMessageContaining("already runs");
+        assertThatThrownBy(() -> alone(host, new GroupId(0))).hasMessageContaining("reserved");
+        assertThatThrownBy(() -> node.reconfigure(settings -> settings.withTiming(Timing.ofMillis(60, 500, 1_000))))
+                .hasMessageContaining("one group");
+        assertThatThrownBy(() -> second.directory(folder)).hasMessageContaining("RaftHost.builder()");
+        assertThatThrownBy(second.snapshotLimits(new SnapshotLimits(0, 64 << 20, 64))::start)
+                .hasMessageContaining("HostBuilder.limits");
+        assertThatThrownBy(node.read(() -> {
+                    host.close();
+                    return "";
+                })::join)
+                .hasStackTraceContaining("cannot be called in a callback");
+        assertThat(node.propose(LINE).join()).isEqualTo("1");
+
+        host.close();
+        assertThatThrownBy(() -> alone(host, SECOND)).hasMessageContaining("host is closed");
+    }
+
+    @Test
+    void aBlockedGroupTimesOutAndDoesNotStopOthers() throws IOException {
+        RaftHost host = start(builder().inMemory().threads(new WorkerPool.Sizes(1, 1, 1)));
+        RaftNode<String> blocked = host.group(FIRST, new Lines())
+                .requestTimeout(Duration.ofMillis(100))
+                .start();
+        CompletableFuture<String> release = new CompletableFuture<>();
+        try {
+            assertThatThrownBy(blocked.read(ReadLevel.LOCAL, release::join)::join)
+                    .hasCauseInstanceOf(RaftException.class);
+            assertThat(alone(host, SECOND).propose(LINE).join()).isEqualTo("1");
+        } finally {
+            release.complete("");
+        }
+    }
+
+    @Test
+    void groupsOverTlsSurviveTheLossOfAHost() throws IOException {
+        List<String> addresses = FreeAddresses.take(3);
+        KeyedCertificate authority =
+                KeyedCertificate.selfSigned(CertificateProfile.authority("CA", Duration.ofDays(1)));
+        Path trusted = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
+        for (int id = 1; id <= 3; id++) {
+            KeyedCertificate own = authority.issue(CertificateProfile.tls(
+                    "node " + id,
+                    List.of("127.0.0.1"),
+                    EnumSet.of(CertificateProfile.Use.SERVER, CertificateProfile.Use.CLIENT),
+                    Duration.ofDays(1)));
+            RaftHost host = start(RaftHost.builder()
+                    .self(NodeId.of(id), addresses.get(id - 1))
+                    .directory(folder.resolve("host" + id))
+                    .tls(PeerTls.ofFiles(
+                            Files.writeString(folder.resolve(id + ".crt"), own.certificatePem()),
+                            Files.writeString(folder.resolve(id + ".key"), own.keyPem()),
+                            trusted)));
+            startMember(host, id, addresses, FIRST);
+            startMember(host, id, addresses, SECOND);
+        }
+        RaftNode<?> node = hosts.get(0).node(FIRST).orElseThrow();
+        long index = node.readBarrier().join();
+        // There may be an election at this moment.
+        hosts.remove((int) Math.max(0, node.status().raft().leader().value() - 1))
+                .close();
+
+        for (RaftHost host : hosts) {
+            assertThat(host.node(FIRST).orElseThrow().readBarrier().join()).isGreaterThanOrEqualTo(index);
+            assertThat(host.node(SECOND).orElseThrow().readBarrier().join()).isPositive();
+        }
+    }
+
+    /** Starts a member of a group that runs on all addresses. */
+    static RaftNode<String> startMember(RaftHost host, int self, List<String> addresses, GroupId group)
+            throws IOException {
+        Jangada<String> builder = host.group(group, new Lines()).requestTimeout(LONG);
+        for (int peer = 1; peer <= addresses.size(); peer++) {
+            if (peer != self) {
+                builder.peer(NodeId.of(peer), addresses.get(peer - 1));
+            }
+        }
+        return builder.start();
+    }
+}
