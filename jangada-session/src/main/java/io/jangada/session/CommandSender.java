@@ -64,11 +64,15 @@ final class CommandSender<R> {
     }
 
     void start(PendingCommand<R> command) {
+        start(command, options.deadline());
+    }
+
+    void start(PendingCommand<R> command, Duration deadline) {
         long now = clock.nanoTime();
         Runnable attempt;
         synchronized (lock) {
             command.startedNanos = now;
-            command.deadlineNanos = now + options.deadline().toNanos();
+            command.deadlineNanos = now + deadline.toNanos();
             pending.add(command);
             attempt = nextAttempt(command, now);
         }
@@ -208,8 +212,8 @@ final class CommandSender<R> {
         return new OutcomeUnknownException(
                 "No reply to the command after " + command.attempts + " attempts in "
                         + (clock.nanoTime() - command.startedNanos) / 1_000_000
-                        + " ms; it may or may not take effect. Read whether it did, or raise SessionOptions.deadline,"
-                        + " which is " + options.deadline(),
+                        + " ms; it may or may not take effect. Read whether it did, or raise its deadline,"
+                        + " which is " + Duration.ofNanos(command.deadlineNanos - command.startedNanos),
                 command.lastFailure);
     }
 

@@ -7,6 +7,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SessionExpiredException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -140,7 +141,17 @@ public final class Session<R> implements AutoCloseable {
      * @param command the bytes for the wrapped state machine, which are copied
      */
     public CompletableFuture<R> submit(byte[] command) {
+        return submit(command, options.deadline());
+    }
+
+    /**
+     * Executes a command, as {@link #submit(byte[])} does, with a deadline of its own.
+     *
+     * @param deadline the time after which the command fails; greater than 0 and at most one day
+     */
+    public CompletableFuture<R> submit(byte[] command, Duration deadline) {
         requireNonNull(command, "command");
+        SessionOptions.require("deadline", requireNonNull(deadline, "deadline"));
         Submission submission;
         synchronized (lock) {
             if (closed || endReason != null) {
@@ -162,7 +173,7 @@ public final class Session<R> implements AutoCloseable {
             ended(submission.sequence); // The command was not sent, so no reply will come.
             throw e;
         }
-        sender.start(submission);
+        sender.start(submission, deadline);
         return submission.result;
     }
 

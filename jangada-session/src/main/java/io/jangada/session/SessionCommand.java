@@ -172,15 +172,29 @@ public sealed interface SessionCommand {
         return SessionCommandDecoder.decode(command);
     }
 
-    private static ByteBuffer begin(byte[] bytes, SessionCommandKind kind, long nowMillis) {
+    /**
+     * Replaces the clock value in the bytes of a valid command. A server calls this for the commands of its clients, so
+     * that their clocks cannot expire sessions.
+     *
+     * @throws IllegalArgumentException if the clock value is out of range
+     */
+    static void setClock(byte[] command, long nowMillis) {
+        ByteBuffer.wrap(command).putLong(2, requireClock(nowMillis));
+    }
+
+    private static long requireClock(long nowMillis) {
         if (nowMillis < 0 || nowMillis > MAX_NOW_MILLIS) {
             throw new IllegalArgumentException(
                     "The clock value is " + nowMillis + " ms since 1970; it must be 0 to " + MAX_NOW_MILLIS);
         }
+        return nowMillis;
+    }
+
+    private static ByteBuffer begin(byte[] bytes, SessionCommandKind kind, long nowMillis) {
         return ByteBuffer.wrap(bytes)
                 .put(SessionCommandKind.VERSION)
                 .put(kind.code())
-                .putLong(nowMillis);
+                .putLong(requireClock(nowMillis));
     }
 
     private static long requireSession(long sessionId) {

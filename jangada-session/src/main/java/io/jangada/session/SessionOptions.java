@@ -37,7 +37,7 @@ public record SessionOptions(
         }
     }
 
-    private static void require(String name, Duration value) {
+    static void require(String name, Duration value) {
         if (value.isNegative() || value.isZero() || value.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(name + " is " + value + "; it must be above 0 and at most " + LONGEST);
         }

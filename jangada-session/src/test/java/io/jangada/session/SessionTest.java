@@ -134,9 +134,20 @@ final class SessionTest {
         clock.advance(Duration.ofSeconds(10));
         assertThat(failure(result))
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("SessionOptions.deadline, which is PT10S")
+                .hasMessageContaining("its deadline, which is PT10S")
                 .hasCauseInstanceOf(NotLeaderException.class);
         assertThat(failure(result).safeToRetry()).isFalse();
+    }
+
+    @Test
+    void aCommandCanHaveADeadlineOfItsOwn() {
+        Session<String> session = open();
+        group.next(10_000, FakeGroup.NO_REPLY);
+        CompletableFuture<String> result = session.submit(new byte[1], Duration.ofMillis(300));
+        clock.advance(Duration.ofMillis(299));
+        assertThat(result).isNotDone();
+        clock.advance(Duration.ofMillis(1));
+        assertThat(failure(result)).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("PT0.3S");
     }
 
     /** The reply to a later command makes the outcome of an abandoned one final. */
