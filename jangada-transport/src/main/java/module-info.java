@@ -14,6 +14,7 @@ module io.jangada.transport {
 
     exports io.jangada.transport;
     exports io.jangada.transport.tls to
+            io.jangada.remote,
             io.jangada.server;
     exports io.jangada.transport.x509 to
             io.jangada.server;

@@ -1,0 +1,43 @@
+package io.jangada.remote;
+
+import io.jangada.remote.wire.Message;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** A command or query of the user, with all its attempts. */
+final class Call {
+    final byte[] bytes;
+    final Duration timeout;
+
+    /** Completes on the thread of the client. */
+    final CompletableFuture<byte[]> result = new CompletableFuture<>();
+
+    private final long deadlineNanos;
+
+    /** True while a session has the command, so that it can take effect. */
+    boolean submitted;
+
+    Call(byte[] bytes, Duration timeout) {
+        this.bytes = bytes;
+        this.timeout = timeout;
+        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+    }
+
+    long remainingNanos() {
+        return deadlineNanos - System.nanoTime();
+    }
+
+    /** Ends this call with the reply to an executed request. */
+    void executed(Message reply) {
+        if (reply instanceof Message.Result value) {
+            result.complete(value.payload().bytes());
+        } else {
+            String reason = reply instanceof Message.Failure failure ? failure.reason() : "Unexpected reply " + reply;
+            fail(new NoResultException(reason, null));
+        }
+    }
+
+    void fail(Throwable why) {
+        result.completeExceptionally(why);
+    }
+}

@@ -1,0 +1,126 @@
+package io.jangada.remote;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.remote.wire.FailureKind;
+import io.jangada.remote.wire.FrameType;
+import io.jangada.remote.wire.Message;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The connection of a client to one server. It matches replies to requests, and ends each request in time. */
+final class ClientConnection extends Connection {
+    private final ClientContext client;
+    private final Endpoint endpoint;
+    private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
+    private long lastRequest;
+    private Message.@Nullable Welcome welcome;
+
+    private record Attempt(Consumer<Message> reply, Future<?> timer) {}
+
+    ClientConnection(Channel channel, ClientContext client, Endpoint endpoint) {
+        super(channel, client.network());
+        this.client = client;
+        this.endpoint = endpoint;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        setIdleTimeout(RemoteLimits.DEFAULT.idleTimeout());
+        sendPreface();
+        send(0, new Message.Hello(FrameType.VERSION, FrameType.VERSION, client.group()));
+    }
+
+    /** Sends a request once, and passes exactly one reply or failure to the consumer. */
+    void request(Message message, long timeoutNanos, Consumer<Message> reply) {
+        if (!channel.isWritable()) {
+            reply.accept(new Message.Failure(
+                    FailureKind.OVERLOADED, "Earlier requests have not been sent yet. Send fewer at a time"));
+            return;
+        }
+        long request = ++lastRequest;
+        Future<?> timer = client.after(
+                timeoutNanos, () -> abandon(request, "No reply within " + timeoutNanos / 1_000_000 + " ms"));
+        attempts.put(request, new Attempt(reply, timer));
+        send(request, message);
+    }
+
+    /** Ends all open requests with an unknown outcome. Their replies are ignored. */
+    void abandonAll(String reason) {
+        List.copyOf(attempts.keySet()).forEach(request -> abandon(request, reason));
+    }
+
+    private void abandon(long request, String reason) {
+        complete(request, new Message.Failure(FailureKind.UNKNOWN, reason));
+    }
+
+    private void complete(long request, Message reply) {
+        Attempt attempt = attempts.remove(request);
+        if (attempt != null) {
+            attempt.timer().cancel(false);
+            attempt.reply().accept(reply);
+        }
+    }
+
+    @Override
+    public boolean admit(FrameType type, long request, int bodyBytes) throws ProtocolException {
+        boolean expected =
+                switch (type) {
+                    case WELCOME, REFUSAL -> welcome == null;
+                    case PING, VIEW, RESULT, SESSION, FAILURE -> welcome != null;
+                    case HELLO, COMMAND, QUERY -> false;
+                };
+        if (!expected) {
+            throw new ProtocolException("it sent an unexpected frame " + type);
+        }
+        if (type.payloadBytes(bodyBytes) > client.maxMessageBytes()) {
+            String reason = Arguments.tooLarge("result", bodyBytes, "client", client.maxMessageBytes());
+            complete(request, new Message.Failure(FailureKind.NO_RESULT, reason));
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    void handle(long request, Message message) throws ProtocolException {
+        if (message instanceof Message.Welcome accepted) {
+            if (accepted.version() != FrameType.VERSION) {
+                throw new ProtocolException("it chose the unknown protocol version " + accepted.version());
+            }
+            welcome = accepted;
+            setIdleTimeout(Duration.ofMillis(accepted.idleTimeoutMillis()));
+        } else if (message instanceof Message.Refusal refusal) {
+            end(refusal.reason());
+        } else if (message instanceof Message.View view) {
+            endpoint.viewArrived(this, requireNonNull(welcome).node(), view);
+        } else if (!(message instanceof Message.Ping)) {
+            complete(request, message);
+        }
+    }
+
+    @Override
+    void onTick() {
+        if (welcome != null && channel.isWritable()) {
+            send(0, new Message.Ping());
+        }
+    }
+
+    @Override
+    void onEnd(@Nullable String problem) {
+        String closed = welcome != null
+                ? "the connection was closed"
+                : "it closed the connection without a greeting. Check the port, the TLS settings of both sides, and"
+                        + " maxConnections of the server";
+        String reason = problem == null ? closed : problem;
+        endpoint.disconnected(reason);
+        abandonAll("No reply, because " + reason);
+    }
+}

@@ -1,0 +1,137 @@
+package io.jangada.remote;
+
+import io.jangada.api.error.SessionExpiredException;
+import io.jangada.remote.wire.FailureKind;
+import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.Payload;
+import io.jangada.session.Proposer;
+import io.jangada.session.Session;
+import io.jangada.session.SessionClock;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionReply;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits the commands of a client to a {@link Session}, which repeats them. It opens a session for the first command,
+ * and another one after an expiry. Runs on the thread of the client.
+ */
+final class ClientSession implements Proposer<Message> {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Message.Failure NO_REPLY = new Message.Failure(
+            FailureKind.UNAVAILABLE, "Check that a majority of the members runs, or raise the timeout");
+
+    private final ClientContext client;
+    private final Router router;
+
+    /** The commands that wait for a session, each with the timer of its deadline. */
+    private final Map<Call, Future<?>> waiting = new LinkedHashMap<>();
+
+    private @Nullable Session<Message> session;
+    private Message.Failure lastFailure = NO_REPLY;
+    private boolean opening;
+    private boolean closed;
+
+    ClientSession(ClientContext client, Router router) {
+        this.client = client;
+        this.router = router;
+    }
+
+    void submit(Call call) {
+        if (closed) {
+            return;
+        }
+        long nanos = call.remainingNanos();
+        if (nanos <= 0) {
+            failUnsent(call);
+        } else if (session == null || session.isOver()) {
+            waiting.put(call, client.after(nanos, () -> failUnsent(call)));
+            open();
+        } else {
+            call.submitted = true;
+            Future<?> unused = session.submit(call.bytes, Duration.ofNanos(nanos))
+                    .whenComplete((reply, failure) -> {
+                        if (failure == null) {
+                            call.executed(reply);
+                        } else if (failure instanceof SessionExpiredException expired && expired.safeToRetry()) {
+                            call.submitted = false;
+                            submit(call);
+                        } else {
+                            call.fail(failure);
+                        }
+                    });
+        }
+    }
+
+    private void failUnsent(Call call) {
+        waiting.remove(call);
+        // Even if the outcome of opening the session is unknown, this command had no effect.
+        FailureKind kind = lastFailure.kind() == FailureKind.UNKNOWN ? FailureKind.UNAVAILABLE : lastFailure.kind();
+        call.fail(kind.toException("The command could not be sent in a session within " + call.timeout.toMillis()
+                + " ms, and had no effect. " + lastFailure.reason()));
+    }
+
+    private void open() {
+        if (opening || closed || waiting.isEmpty()) {
+            return;
+        }
+        opening = true;
+        Future<?> unused = Session.open(this, client.options(), SessionClock.on(client.loop()))
+                .whenComplete((opened, failure) -> opened(opened));
+    }
+
+    private void opened(@Nullable Session<Message> opened) {
+        opening = false;
+        if (opened == null) {
+            Future<?> unused = client.after(client.options().maxBackoff().toNanos(), this::open);
+            return;
+        }
+        session = opened;
+        List<Call> calls = List.copyOf(waiting.keySet());
+        waiting.values().forEach(timer -> timer.cancel(false));
+        waiting.clear();
+        calls.forEach(this::submit);
+    }
+
+    @Override
+    public CompletableFuture<SessionReply<Message>> propose(byte[] command) {
+        return propose(command, client.options().attemptTimeout());
+    }
+
+    @Override
+    public CompletableFuture<SessionReply<Message>> propose(byte[] command, Duration timeout) {
+        return closed ? CompletableFuture.failedFuture(RemoteClient.closedException()) : send(command, timeout);
+    }
+
+    private CompletableFuture<SessionReply<Message>> send(byte[] command, Duration timeout) {
+        // The node times out first, so that it can report that the command had no effect.
+        int nodeMillis = (int) Math.max(1, timeout.toMillis() * 9 / 10);
+        CompletableFuture<SessionReply<Message>> answer = new CompletableFuture<>();
+        router.request(new Message.Command(nodeMillis, new Payload(command)), timeout.toNanos(), reply -> {
+            if (reply instanceof Message.Failure failure && failure.kind() != FailureKind.NO_RESULT) {
+                lastFailure = failure;
+                answer.completeExceptionally(failure.kind().toException(failure.reason()));
+            } else {
+                lastFailure = NO_REPLY;
+                answer.complete(
+                        reply instanceof Message.SessionStatus status
+                                ? status.reply()
+                                : new SessionReply.Done<>(reply, false));
+            }
+        });
+        return answer;
+    }
+
+    /** Stops all retries, and tries once to delete the session from the group. If that fails, the session expires. */
+    CompletableFuture<?> close() {
+        closed = true;
+        return session == null || session.isOver()
+                ? CompletableFuture.completedFuture(null)
+                : send(SessionCommand.close(session.id(), System.currentTimeMillis()), CLOSE_TIMEOUT);
+    }
+}

@@ -1,0 +1,122 @@
+package io.jangada.remote;
+
+import io.jangada.remote.wire.FrameReader;
+import io.jangada.remote.wire.FrameWriter;
+import io.jangada.remote.wire.Message;
+import io.jangada.transport.tls.TlsFailure;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.net.ProtocolException;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One side of a connection: its frames, its idle timeout and its end. Used only on the thread of its channel. */
+abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implements FrameReader.Receiver {
+    /** Silence is counted in ticks, so that a pause of this process does not close connections. */
+    private static final int TICKS_PER_TIMEOUT = 4;
+
+    final Channel channel;
+    private final Network network;
+    private final FrameReader reader = new FrameReader();
+    private @Nullable Future<?> timer;
+    private int silentTicks;
+    private boolean ended;
+
+    Connection(Channel channel, Network network) {
+        this.channel = channel;
+        this.network = network;
+    }
+
+    abstract void handle(long request, Message message) throws ProtocolException;
+
+    /**
+     * Called once, at the end of the connection.
+     *
+     * @param problem a sentence about the other side, which is "it"; null if the connection was closed or lost
+     */
+    abstract void onEnd(@Nullable String problem);
+
+    /** Called four times in each idle timeout. */
+    void onTick() {}
+
+    final void sendPreface() {
+        ChannelFuture unused =
+                channel.writeAndFlush(FrameWriter.preface(channel.alloc().buffer()));
+    }
+
+    final void send(long request, Message message) {
+        ChannelFuture unused = write(request, message);
+    }
+
+    /** Sends a message. The future completes when the message uses no memory of this process. */
+    final ChannelFuture write(long request, Message message) {
+        return channel.writeAndFlush(FrameWriter.frame(channel.alloc().buffer(), request, message));
+    }
+
+    final void setIdleTimeout(Duration timeout) {
+        stopTimer();
+        long nanos = timeout.toNanos() / TICKS_PER_TIMEOUT;
+        timer = channel.eventLoop().scheduleWithFixedDelay(() -> tick(timeout), nanos, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void tick(Duration timeout) {
+        if (++silentTicks > TICKS_PER_TIMEOUT) {
+            end("it has not responded for " + timeout.toMillis() + " ms");
+        } else if (network.isRevoked(channel)) {
+            end("its certificate has been revoked");
+        } else {
+            onTick();
+        }
+    }
+
+    private void stopTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    /** Closes the connection. */
+    final void end(@Nullable String problem) {
+        if (!ended) {
+            ended = true;
+            stopTimer();
+            ChannelFuture unused = channel.close();
+            onEnd(problem);
+        }
+    }
+
+    final boolean hasEnded() {
+        return ended;
+    }
+
+    @Override
+    public final void receive(long request, Message message) throws ProtocolException {
+        silentTicks = 0;
+        if (!ended) {
+            handle(request, message);
+        }
+    }
+
+    @Override
+    protected final void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws ProtocolException {
+        if (!ended) {
+            reader.read(bytes, this);
+        }
+    }
+
+    @Override
+    public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        end(cause instanceof SocketException ? null : TlsFailure.of(cause).explain("this program"));
+    }
+
+    @Override
+    public final void channelInactive(ChannelHandlerContext context) {
+        end(null);
+    }
+}

@@ -1,0 +1,15 @@
+package io.jangada.remote;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown if a command or query was executed, but the client cannot get its result: the result is too large, or a codec
+ * or the query has thrown an exception. A command has taken effect once; do not repeat it.
+ */
+public final class NoResultException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NoResultException(String reason, @Nullable Throwable cause) {
+        super("The request was executed, but has no result. " + reason, cause);
+    }
+}

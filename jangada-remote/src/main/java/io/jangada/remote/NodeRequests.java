@@ -1,0 +1,87 @@
+package io.jangada.remote;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.error.RaftException;
+import io.jangada.remote.wire.FailureKind;
+import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.Payload;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionFormatException;
+import io.jangada.session.SessionReply;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** Executes the requests of clients on a node. The futures never fail: a failure is a reply too. Thread-safe. */
+record NodeRequests<R>(
+        RaftNode<SessionReply<R>> node, ResultCodec<R> codec, UnaryOperator<byte[]> queries, int maxResultBytes) {
+    /** Limits the time for which the command of a lost client uses memory. */
+    private static final int LONGEST_ATTEMPT_MILLIS = 60_000;
+
+    CompletableFuture<Message> propose(Message.Command request) throws ProtocolException {
+        byte[] command = request.payload().bytes();
+        try {
+            if (SessionCommand.decode(command) instanceof SessionCommand.SetLimits) {
+                throw new ProtocolException("it tried to change the limits of sessions, which only members may do");
+            }
+        } catch (SessionFormatException e) {
+            throw new ProtocolException("it sent an invalid command: " + e.getMessage());
+        }
+        // A client whose clock is ahead would expire the sessions of all others.
+        SessionCommand.setClock(command, System.currentTimeMillis());
+        return node.propose(command, Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS)))
+                .thenApply(this::reply)
+                .exceptionally(NodeRequests::failure);
+    }
+
+    CompletableFuture<Message> read(Message.Query request) {
+        byte[] query = request.payload().bytes();
+        return node.<Message>read(request.level(), () -> result("query", () -> queries.apply(query)))
+                .exceptionally(NodeRequests::failure);
+    }
+
+    private Message reply(SessionReply<R> reply) {
+        if (reply instanceof SessionReply.Done<R> done) {
+            return result("codec", () -> codec.encode(done.result()));
+        } else if (reply instanceof SessionReply.Opened<R> opened) {
+            return new Message.SessionStatus(new SessionReply.Opened<>(opened.sessionId(), opened.timeToLiveMillis()));
+        } else if (reply instanceof SessionReply.Alive<R>) {
+            return new Message.SessionStatus(new SessionReply.Alive<>());
+        } else if (reply instanceof SessionReply.Closed<R>) {
+            return new Message.SessionStatus(new SessionReply.Closed<>());
+        } else if (reply instanceof SessionReply.Expired<R> expired) {
+            return new Message.SessionStatus(new SessionReply.Expired<>(expired.sessionId()));
+        } else if (reply instanceof SessionReply.Refused<R> refused) {
+            return new Message.Failure(FailureKind.OVERLOADED, refused.detail());
+        }
+        return new Message.Failure(FailureKind.UNKNOWN, "The session has already ended this command: " + reply);
+    }
+
+    private Message result(String source, Supplier<byte[]> result) {
+        byte[] bytes;
+        try {
+            bytes = requireNonNull(result.get(), "it returned null instead of an array");
+        } catch (RuntimeException e) {
+            return new Message.Failure(FailureKind.NO_RESULT, "The " + source + " failed on the server: " + e);
+        }
+        if (bytes.length > maxResultBytes) {
+            return new Message.Failure(
+                    FailureKind.NO_RESULT, Arguments.tooLarge("result", bytes.length, "server", maxResultBytes));
+        }
+        // The next command can modify the array before the network thread has sent it.
+        return new Message.Result(new Payload(bytes.clone()));
+    }
+
+    private static Message failure(Throwable failure) {
+        Throwable why =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return new Message.Failure(
+                FailureKind.of(why), why instanceof RaftException ? String.valueOf(why.getMessage()) : why.toString());
+    }
+}

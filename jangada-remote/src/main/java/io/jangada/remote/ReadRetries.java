@@ -1,0 +1,53 @@
+package io.jangada.remote;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.remote.wire.FailureKind;
+import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.Payload;
+import java.util.concurrent.Future;
+
+/** Repeats a query until it has a result or its deadline has passed. Runs on the thread of the client. */
+final class ReadRetries {
+    private final ClientContext client;
+    private final Router router;
+    private final ReadLevel level;
+    private final Call call;
+    private int attempts;
+    private Message.Failure last = new Message.Failure(FailureKind.UNAVAILABLE, "It was not sent. Raise the timeout");
+
+    ReadRetries(ClientContext client, Router router, ReadLevel level, Call call) {
+        this.client = client;
+        this.router = router;
+        this.level = level;
+        this.call = call;
+    }
+
+    void attempt() {
+        long nanos = Math.min(
+                call.remainingNanos(), client.options().attemptTimeout().toNanos());
+        if (nanos <= 0) {
+            String text = "The read has no result after " + call.timeout.toMillis() + " ms. " + last.reason();
+            call.fail(
+                    last.kind() == FailureKind.OVERLOADED
+                            ? new OverloadedException(text)
+                            : new ReadTimeoutException(text));
+        } else if (!call.result.isDone()) {
+            attempts++;
+            router.request(new Message.Query(level, new Payload(call.bytes)), nanos, this::replied);
+        }
+    }
+
+    private void replied(Message reply) {
+        if (!(reply instanceof Message.Failure failure) || failure.kind() == FailureKind.NO_RESULT) {
+            call.executed(reply);
+        } else if (failure.kind() == FailureKind.TOO_LARGE) {
+            call.fail(failure.kind().toException(failure.reason()));
+        } else {
+            last = failure;
+            Future<?> unused =
+                    client.after(Math.min(call.remainingNanos(), client.backoffNanos(attempts)), this::attempt);
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.jangada.remote;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.api.error.NodeClosedException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.RaftException;
+import io.jangada.core.model.NodeId;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.Session;
+import io.jangada.session.SessionOptions;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes commands to a group and reads from it, in a program that is not a member. Each member runs a
+ * {@link RemoteServer}.
+ *
+ * <pre>{@code
+ * try (RemoteClient<String> client = RemoteClient.builder(addresses, ResultCodec.TEXT).connect()) {
+ *     String result = client.propose(command).join();
+ * }
+ * }</pre>
+ *
+ * <ul>
+ *   <li><strong>Retries</strong>: the client finds the leader, and repeats a request on any member until its deadline.
+ *       A {@link Session} ensures that a command takes effect at most once, and exactly once if it has a result.
+ *   <li><strong>Order</strong>: commands that are in progress together can take effect in any order.
+ *   <li><strong>Errors</strong>: a future fails with a {@link RaftException} or a {@link NoResultException}. Cancelling
+ *       it does not stop the request.
+ *   <li><strong>Threads</strong>: all methods are thread-safe, and all except {@link #close} return at once. Futures
+ *       complete on a pool of threads. A dependent action may block; it delays no other request.
+ * </ul>
+ *
+ * @param <R> the result of a command
+ */
+public final class RemoteClient<R> implements AutoCloseable {
+    private final ClientContext context;
+    private final ResultCodec<R> codec;
+    private final Router router;
+    private final ClientSession session;
+
+    /** The calls in progress. Its lock also guards {@link #closed}. */
+    private final Set<Call> calls = new HashSet<>();
+
+    private boolean closed;
+
+    private RemoteClient(ClientContext context, List<String> addresses, ResultCodec<R> codec) {
+        this.context = context;
+        this.codec = codec;
+        this.router = new Router(context, addresses);
+        this.session = new ClientSession(context, router);
+        context.loop().execute(router::start);
+    }
+
+    /**
+     * Returns a builder for a client.
+     *
+     * @param addresses the {@code host:port} of at least one server. Local and bounded-stale reads prefer the first
+     * @param codec decodes the results of commands; must be thread-safe
+     */
+    public static <R> Builder<R> builder(List<String> addresses, ResultCodec<R> codec) {
+        if (requireNonNull(addresses, "addresses").isEmpty()) {
+            throw new IllegalArgumentException("addresses is empty. Name at least one server, as in 10.0.0.1:7100");
+        }
+        addresses.forEach(Arguments::address);
+        return new Builder<>(List.copyOf(addresses), requireNonNull(codec, "codec"));
+    }
+
+    /** Executes a command as {@link #propose(byte[], Duration)} does, within {@link SessionOptions#deadline}. */
+    public CompletableFuture<R> propose(byte[] command) {
+        return propose(command, context.options().deadline());
+    }
+
+    /**
+     * Executes a command exactly once and returns its result. If the future fails, {@link RaftException#safeToRetry}
+     * returns whether to propose the command again.
+     *
+     * @param command the bytes for the state machine, which are copied
+     * @param timeout the longest time until the future completes, including connecting and all retries; at most a day
+     */
+    public CompletableFuture<R> propose(byte[] command, Duration timeout) {
+        return call(requireNonNull(command, "command"), timeout, session::submit, codec);
+    }
+
+    /** Queries the state machine. The result includes every command that was acknowledged before this call. */
+    public CompletableFuture<byte[]> read(byte[] query) {
+        return read(ReadLevel.LINEARIZABLE, query);
+    }
+
+    /** Queries the state machine with another consistency, within {@link SessionOptions#deadline}. */
+    public CompletableFuture<byte[]> read(ReadLevel level, byte[] query) {
+        return read(level, query, context.options().deadline());
+    }
+
+    /**
+     * Queries the state machine. A read needs no session and writes nothing to the log.
+     *
+     * @param query the bytes for {@link RemoteServer.Builder#queries}, which are copied
+     * @param timeout the longest time until the future completes, including connecting and all retries; at most a day
+     */
+    public CompletableFuture<byte[]> read(ReadLevel level, byte[] query, Duration timeout) {
+        requireNonNull(level, "level");
+        requireNonNull(query, "query");
+        return call(query, timeout, call -> new ReadRetries(context, router, level, call).attempt(), ResultCodec.BYTES);
+    }
+
+    /** Returns the leader that the connected members report, or {@link NodeId#NONE}. */
+    public NodeId leader() {
+        return router.leader();
+    }
+
+    private <T> CompletableFuture<T> call(
+            byte[] bytes, Duration timeout, Consumer<Call> start, ResultCodec<T> decoder) {
+        Arguments.time("timeout", timeout);
+        if (bytes.length > context.maxMessageBytes()) {
+            return CompletableFuture.failedFuture(new CommandTooLargeException(
+                    Arguments.tooLarge("request", bytes.length, "client", context.maxMessageBytes())));
+        }
+        Call call = new Call(bytes.clone(), timeout);
+        CompletableFuture<T> future = new CompletableFuture<>();
+        Future<?> unused = call.result.whenComplete((result, failure) -> {
+            synchronized (calls) {
+                calls.remove(call);
+            }
+            Network.BLOCKING.execute(
+                    failure == null
+                            ? () -> decode(result, decoder, future)
+                            : () -> future.completeExceptionally(failure));
+        });
+        synchronized (calls) {
+            if (closed) {
+                return CompletableFuture.failedFuture(closedException());
+            }
+            if (calls.size() >= context.options().maxInFlight()) {
+                return CompletableFuture.failedFuture(new OverloadedException("The client has " + calls.size()
+                        + " requests in progress. Wait until one completes, or raise SessionOptions.maxInFlight"));
+            }
+            calls.add(call);
+            context.loop().execute(() -> start.accept(call));
+        }
+        return future;
+    }
+
+    private static <T> void decode(byte[] result, ResultCodec<T> decoder, CompletableFuture<T> future) {
+        try {
+            future.complete(decoder.decode(result));
+        } catch (RuntimeException | Error e) {
+            future.completeExceptionally(new NoResultException("The codec failed on the client: " + e, e));
+        }
+    }
+
+    static NodeClosedException closedException() {
+        return new NodeClosedException("The client was closed, and the request had no effect. Create another client");
+    }
+
+    /**
+     * Closes the session and the connections. Waits up to two seconds for the group. Requests in progress fail, with an
+     * {@link OutcomeUnknownException} if they can still take effect.
+     */
+    @Override
+    public void close() {
+        List<Call> open;
+        synchronized (calls) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            open = List.copyOf(calls);
+        }
+        CompletableFuture.completedFuture(open)
+                .thenComposeAsync(this::abort, context.loop())
+                .thenRunAsync(router::close, context.loop())
+                .join();
+        context.network().close();
+    }
+
+    private CompletableFuture<Boolean> abort(List<Call> open) {
+        for (Call call : open) {
+            call.fail(
+                    call.submitted
+                            ? new OutcomeUnknownException("The client was closed before the command had a reply; it"
+                                    + " may or may not take effect. Read whether it did")
+                            : closedException());
+        }
+        return session.close().handle((reply, failure) -> failure == null);
+    }
+
+    /**
+     * The settings of a client. Not thread-safe.
+     *
+     * @param <R> the result of a command
+     */
+    public static final class Builder<R> {
+        private final List<String> addresses;
+        private final ResultCodec<R> codec;
+        private String group = Arguments.DEFAULT_GROUP;
+        private SessionOptions options = SessionOptions.DEFAULT;
+        private int maxMessageBytes = RemoteLimits.DEFAULT.maxMessageBytes();
+        private @Nullable RemoteTls tls;
+
+        private Builder(List<String> addresses, ResultCodec<R> codec) {
+            this.addresses = addresses;
+            this.codec = codec;
+        }
+
+        /** Sets the name of the group, as in {@link RemoteServer.Builder#group}. */
+        public Builder<R> group(String name) {
+            group = Arguments.group(name);
+            return this;
+        }
+
+        /** Sets the number of requests in progress, their deadline and their retries. They apply to reads too. */
+        public Builder<R> options(SessionOptions value) {
+            Arguments.time("deadline", requireNonNull(value, "value").deadline());
+            options = value;
+            return this;
+        }
+
+        /** Sets the largest command, query and result. The default is 2 MiB. */
+        public Builder<R> maxMessageBytes(int bytes) {
+            maxMessageBytes = Arguments.messageBytes(bytes);
+            return this;
+        }
+
+        /** Encrypts the connections and verifies the certificates of the servers. */
+        public Builder<R> tls(RemoteTls value) {
+            if (requireNonNull(value, "value").authorities == null && value.context == null) {
+                throw new IllegalArgumentException(
+                        "A client needs the authorities of the servers. Use RemoteTls.mutual or RemoteTls.trusting");
+            }
+            tls = value;
+            return this;
+        }
+
+        /**
+         * Returns a client that connects in the background. The servers may start later.
+         *
+         * @throws IOException if a TLS file cannot be used
+         */
+        public RemoteClient<R> start() throws IOException {
+            Network network = new Network("jangada-remote-client", 1, tls);
+            ClientContext context = new ClientContext(network, network.threads.next(), group, options, maxMessageBytes);
+            return new RemoteClient<>(context, addresses, codec);
+        }
+
+        /**
+         * Returns a client that one server has accepted. The group needs no leader for this.
+         *
+         * @throws IOException as soon as each address has failed once, or after {@link SessionOptions#deadline}. The
+         *     message has the reason for each address
+         */
+        public RemoteClient<R> connect() throws IOException {
+            RemoteClient<R> client = start();
+            IOException failure;
+            try {
+                if (client.router.firstContact().get(options.deadline().toNanos(), TimeUnit.NANOSECONDS)) {
+                    return client;
+                }
+                failure = new IOException(client.router.unreachable());
+            } catch (ExecutionException | TimeoutException e) {
+                failure = new IOException(client.router.unreachable(), e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                failure = new InterruptedIOException("Interrupted while connecting to " + addresses);
+            }
+            client.close();
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.jangada.remote;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.NodeId;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts the commands and queries of {@link RemoteClient}s for one node, whose state machine is a
+ * {@link SessionStateMachine}.
+ *
+ * <pre>{@code
+ * RemoteServer server = RemoteServer.builder(node, ResultCodec.TEXT).queries(map::query).start("10.0.0.1:7100");
+ * }</pre>
+ *
+ * <p>Clients can send any bytes, and an exception in {@link StateMachine#apply} stops all nodes. So return a result for
+ * invalid commands too. Thread-safe.
+ */
+public final class RemoteServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteServer.class);
+
+    /** Limits the rejections that one read can cause, because the memory budget does not count them. */
+    private static final int MAX_READ_BYTES = 16 << 10;
+
+    private final Network network;
+    private final ServerContext context;
+    private final Consumer<NodeStatus> listener;
+    private final InetSocketAddress address;
+
+    private RemoteServer(Network network, ServerContext context, InetSocketAddress listen) throws IOException {
+        this.network = network;
+        this.context = context;
+        this.listener = context::publish;
+        context.publish(context.requests.node().status());
+        ChannelFuture bound = new ServerBootstrap()
+                .group(network.threads)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.config()
+                                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2_048, MAX_READ_BYTES));
+                        network.attach(
+                                channel, TlsHandlers::forServer, new ServerConnection(channel, network, context));
+                    }
+                })
+                .bind(listen.getHostString(), listen.getPort())
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "Cannot listen for clients on " + listen.getHostString() + ":" + listen.getPort() + ": "
+                            + bound.cause() + ". Use an address of this machine and a free port",
+                    bound.cause());
+        }
+        network.channels.add(bound.channel());
+        address = (InetSocketAddress) bound.channel().localAddress();
+        context.requests.node().onStatusChange(listener);
+    }
+
+    /**
+     * Returns a builder for the server of a node.
+     *
+     * @param codec encodes the results for clients. It is called by several threads, so results must be immutable
+     */
+    public static <R> Builder<R> builder(RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
+        return new Builder<>(requireNonNull(node, "node"), requireNonNull(codec, "codec"));
+    }
+
+    /** Returns the address on which this server listens. */
+    public InetSocketAddress address() {
+        return address;
+    }
+
+    /** Returns the number of open connections. */
+    public int connections() {
+        return context.connections.size();
+    }
+
+    /** Closes the port and all connections, but not the node. Clients repeat their open requests on other members. */
+    @Override
+    public void close() {
+        network.close();
+        context.requests.node().removeStatusListener(listener);
+    }
+
+    /**
+     * The settings of a server. Not thread-safe.
+     *
+     * @param <R> the result of a command
+     */
+    public static final class Builder<R> {
+        private final RaftNode<SessionReply<R>> node;
+        private final ResultCodec<R> codec;
+        private String group = Arguments.DEFAULT_GROUP;
+        private RemoteLimits limits = RemoteLimits.DEFAULT;
+        private @Nullable RemoteTls tls;
+        private BiFunction<NodeId, MemberInfo, @Nullable String> addresses = (id, member) -> null;
+        private UnaryOperator<byte[]> queries = query -> {
+            throw new UnsupportedOperationException("This server has no queries. Call queries on its builder");
+        };
+
+        private Builder(RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
+            this.node = node;
+            this.codec = codec;
+        }
+
+        /** Sets the name of the group. Clients with another name are refused. The default is "default". */
+        public Builder<R> group(String name) {
+            group = Arguments.group(name);
+            return this;
+        }
+
+        /**
+         * Sets the function that answers {@link RemoteClient#read}. It runs on the thread that applies commands, must
+         * be short, and must not change the state. If it throws an exception, the client gets its class and message.
+         */
+        public Builder<R> queries(UnaryOperator<byte[]> function) {
+            queries = requireNonNull(function, "function");
+            return this;
+        }
+
+        /**
+         * Lets clients discover the servers of up to 64 members, including members that are added later.
+         *
+         * @param function returns the {@code host:port} of a member's server, or null if it has none. Called after each
+         *     change of the node's status; must not block
+         */
+        public Builder<R> advertise(BiFunction<NodeId, MemberInfo, @Nullable String> function) {
+            addresses = requireNonNull(function, "function");
+            return this;
+        }
+
+        /** Sets the limits for connections and memory. */
+        public Builder<R> limits(RemoteLimits value) {
+            limits = requireNonNull(value, "value");
+            return this;
+        }
+
+        /** Encrypts the connections. Without mutual TLS, anyone who reaches the port can send commands. */
+        public Builder<R> tls(RemoteTls value) {
+            if (requireNonNull(value, "value").files == null && value.context == null) {
+                throw new IllegalArgumentException(
+                        "A server needs a certificate. Use RemoteTls.mutual or RemoteTls.serving");
+            }
+            tls = value;
+            return this;
+        }
+
+        /**
+         * Starts the server.
+         *
+         * @param address the {@code host:port} to listen on. Port 0 selects a free port
+         * @throws IOException if the address or a TLS file cannot be used. The message says why and what to do
+         */
+        public RemoteServer start(String address) throws IOException {
+            InetSocketAddress listen = Arguments.listenAddress(address);
+            NodeRequests<R> requests = new NodeRequests<>(node, codec, queries, limits.maxMessageBytes());
+            int threads = Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+            Network network = new Network("jangada-remote-server", threads, tls);
+            RemoteServer server;
+            try {
+                server = new RemoteServer(network, new ServerContext(group, limits, requests, addresses), listen);
+            } catch (Throwable e) {
+                network.close();
+                throw e;
+            }
+            if ((tls == null || !tls.verifiesClients)
+                    && !server.address.getAddress().isLoopbackAddress()) {
+                LOG.warn("Anyone who reaches {} can send commands. Use RemoteTls.mutual to verify clients", address);
+            }
+            return server;
+        }
+    }
+}

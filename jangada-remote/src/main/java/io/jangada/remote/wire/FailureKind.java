@@ -1,0 +1,61 @@
+package io.jangada.remote.wire;
+
+import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.RaftException;
+import java.net.ProtocolException;
+
+/** The reasons why a request has no result, with their codes. */
+public enum FailureKind {
+    /** No effect: the member has no leader, or has stopped. */
+    UNAVAILABLE(1),
+    /** No effect: a limit for unfinished work is reached. */
+    OVERLOADED(2),
+    /** No effect: a disk is full. */
+    NO_SPACE(3),
+    /** No effect: the request is too large. */
+    TOO_LARGE(4),
+    /** The command may or may not take effect. */
+    UNKNOWN(5),
+    /** The command or query was executed, but its result cannot be sent. A retry does not help. */
+    NO_RESULT(6);
+
+    final int code;
+
+    FailureKind(int code) {
+        this.code = code;
+    }
+
+    /** Returns the kind for an exception of a node. */
+    public static FailureKind of(Throwable failure) {
+        if (failure instanceof OverloadedException overloaded) {
+            return overloaded.limit() == OverloadedException.Limit.SPACE ? NO_SPACE : OVERLOADED;
+        }
+        if (failure instanceof CommandTooLargeException) {
+            return TOO_LARGE;
+        }
+        return failure instanceof RaftException known && known.hadNoEffect() ? UNAVAILABLE : UNKNOWN;
+    }
+
+    static FailureKind ofCode(int code) throws ProtocolException {
+        for (FailureKind kind : values()) {
+            if (kind.code == code) {
+                return kind;
+            }
+        }
+        throw new ProtocolException("it sent a failure of the unknown kind " + code);
+    }
+
+    /** Returns an exception with the same guarantee about the effect of the request. */
+    public RaftException toException(String message) {
+        return switch (this) {
+            case UNAVAILABLE -> new NotLeaderException(message);
+            case OVERLOADED -> new OverloadedException(message);
+            case NO_SPACE -> new OverloadedException(OverloadedException.Limit.SPACE, message);
+            case TOO_LARGE -> new CommandTooLargeException(message);
+            case UNKNOWN, NO_RESULT -> new OutcomeUnknownException(message);
+        };
+    }
+}

@@ -1,0 +1,77 @@
+package io.jangada.remote.wire;
+
+import io.jangada.session.SessionCommand;
+import java.net.ProtocolException;
+
+/**
+ * The frames of the client protocol, version 1.
+ *
+ * <p>Each side first sends the 4 bytes "JGRC", then frames: type (1 byte), request number (8; 0 outside of requests),
+ * length of the body (4), body. Numbers are big endian. A text is its length (2) and UTF-8. The client waits for
+ * {@link #WELCOME} before it sends requests. Each request gets one reply, in any order.
+ *
+ * <p>The header, {@link #HELLO} and {@link #REFUSAL} are the same in all versions.
+ */
+public enum FrameType {
+    /** The first frame of a client: lowest version (1), highest version (1), name of the group (text). */
+    HELLO(1),
+    /** No body. The client sends it four times in each idle timeout, and the server sends it back. */
+    PING(2),
+    /** A request: timeout in milliseconds (4), then a {@link SessionCommand}. */
+    COMMAND(3),
+    /** A request: level (1: linearizable 0, lease 1, local 2, bounded stale 3), lag in nanoseconds (8), query. */
+    QUERY(4),
+    /** The server accepts the client: chosen version (1), node (8), idle timeout in milliseconds (4). */
+    WELCOME(5),
+    /** The server refuses the client: reason (text). */
+    REFUSAL(6),
+    /** Follows the welcome and each change: term (8), leader or 0 (8), count (1), addresses of servers (texts). */
+    VIEW(7),
+    /** A reply: the result of a command or query. */
+    RESULT(8),
+    /** A reply: kind (1: opened 0, alive 1, closed 2, expired 3), session (8), time to live in milliseconds (8). */
+    SESSION(9),
+    /** A reply: {@link FailureKind} (1), reason (text). */
+    FAILURE(10);
+
+    /** The only version that this program speaks. */
+    public static final int VERSION = 1;
+
+    static final int MAGIC = 0x4a475243;
+    static final int HEADER_BYTES = 13;
+    private static final FrameType[] ALL = values();
+
+    final int code;
+
+    FrameType(int code) {
+        this.code = code;
+    }
+
+    /** Returns how many bytes of a body with this length are the command, query or result of the user. */
+    public int payloadBytes(int bodyBytes) {
+        return switch (this) {
+            case COMMAND -> bodyBytes - Integer.BYTES - SessionCommand.EXECUTE_HEADER_BYTES;
+            case QUERY -> bodyBytes - 1 - Long.BYTES;
+            case RESULT -> bodyBytes;
+            default -> 0;
+        };
+    }
+
+    /** Returns the limit of the protocol. Each side also has its own limit for payloads. */
+    int maxBodyBytes() {
+        return switch (this) {
+            case COMMAND, QUERY, RESULT -> Integer.MAX_VALUE;
+            case VIEW -> 256 << 10;
+            default -> 4 << 10;
+        };
+    }
+
+    static FrameType of(int code) throws ProtocolException {
+        for (FrameType type : ALL) {
+            if (type.code == code) {
+                return type;
+            }
+        }
+        throw new ProtocolException("it sent a frame of the unknown type " + code);
+    }
+}

@@ -1,0 +1,93 @@
+package io.jangada.remote.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.session.SessionReply;
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+
+/** Encodes messages as {@link FrameType} describes. */
+public final class FrameWriter {
+    /** Longer texts are shortened, so that they fit into a frame in any language. */
+    private static final int MAX_TEXT_CHARS = 1_000;
+
+    private static final Duration LONGEST_LAG = Duration.ofNanos(Long.MAX_VALUE);
+
+    private FrameWriter() {}
+
+    /** Appends the bytes that start a connection, and returns the buffer. */
+    public static ByteBuf preface(ByteBuf out) {
+        return out.writeInt(FrameType.MAGIC);
+    }
+
+    /** Appends a frame, and returns the buffer. */
+    public static ByteBuf frame(ByteBuf out, long request, Message message) {
+        int start = out.writerIndex();
+        int body = out.writeByte(0).writeLong(request).writeInt(0).writerIndex();
+        FrameType type = body(out, message);
+        return out.setByte(start, type.code).setInt(body - Integer.BYTES, out.writerIndex() - body);
+    }
+
+    private static FrameType body(ByteBuf out, Message message) {
+        if (message instanceof Message.Command command) {
+            out.writeInt(command.timeoutMillis()).writeBytes(command.payload().bytes());
+            return FrameType.COMMAND;
+        } else if (message instanceof Message.Result result) {
+            out.writeBytes(result.payload().bytes());
+            return FrameType.RESULT;
+        } else if (message instanceof Message.Query query) {
+            level(out, query.level());
+            out.writeBytes(query.payload().bytes());
+            return FrameType.QUERY;
+        } else if (message instanceof Message.SessionStatus status) {
+            session(out, status.reply());
+            return FrameType.SESSION;
+        } else if (message instanceof Message.Failure failure) {
+            text(out.writeByte(failure.kind().code), failure.reason());
+            return FrameType.FAILURE;
+        } else if (message instanceof Message.View view) {
+            out.writeLong(view.term()).writeLong(view.leader().value());
+            out.writeByte(view.addresses().size());
+            view.addresses().forEach(address -> text(out, address));
+            return FrameType.VIEW;
+        } else if (message instanceof Message.Hello hello) {
+            text(out.writeByte(hello.lowestVersion()).writeByte(hello.highestVersion()), hello.group());
+            return FrameType.HELLO;
+        } else if (message instanceof Message.Welcome welcome) {
+            out.writeByte(welcome.version()).writeLong(welcome.node().value()).writeInt(welcome.idleTimeoutMillis());
+            return FrameType.WELCOME;
+        } else if (message instanceof Message.Refusal refusal) {
+            text(out, refusal.reason());
+            return FrameType.REFUSAL;
+        }
+        return FrameType.PING;
+    }
+
+    private static void level(ByteBuf out, ReadLevel level) {
+        if (level instanceof ReadLevel.BoundedStale stale) {
+            Duration lag = stale.maxLag();
+            out.writeByte(3).writeLong(lag.compareTo(LONGEST_LAG) > 0 ? Long.MAX_VALUE : lag.toNanos());
+        } else if (level instanceof ReadLevel.Local) {
+            out.writeByte(2).writeLong(0);
+        } else {
+            out.writeByte(level instanceof ReadLevel.Lease ? 1 : 0).writeLong(0);
+        }
+    }
+
+    private static void session(ByteBuf out, SessionReply<Message> reply) {
+        if (reply instanceof SessionReply.Opened<Message> opened) {
+            out.writeByte(0).writeLong(opened.sessionId()).writeLong(opened.timeToLiveMillis());
+        } else if (reply instanceof SessionReply.Expired<Message> expired) {
+            out.writeByte(3).writeLong(expired.sessionId()).writeLong(0);
+        } else {
+            out.writeByte(reply instanceof SessionReply.Alive<Message> ? 1 : 2).writeZero(2 * Long.BYTES);
+        }
+    }
+
+    private static void text(ByteBuf out, String text) {
+        String fitting = text.length() > MAX_TEXT_CHARS ? text.substring(0, MAX_TEXT_CHARS) + "..." : text;
+        byte[] bytes = fitting.getBytes(UTF_8);
+        out.writeShort(bytes.length).writeBytes(bytes);
+    }
+}

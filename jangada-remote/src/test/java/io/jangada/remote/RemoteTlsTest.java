@@ -1,0 +1,143 @@
+package io.jangada.remote;
+
+import static io.jangada.remote.ServedGroup.bytes;
+import static io.jangada.remote.ServedGroup.clientOf;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.transport.tls.TlsCredentials;
+import io.jangada.transport.tls.TlsFiles;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.CertificateProfile.Use;
+import io.jangada.transport.x509.KeyedCertificate;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class RemoteTlsTest {
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final KeyedCertificate TRUSTED = KeyedCertificate.selfSigned(CertificateProfile.authority("A", DAY));
+    private static final KeyedCertificate OTHER = KeyedCertificate.selfSigned(CertificateProfile.authority("B", DAY));
+
+    private final ServedGroup group = new ServedGroup(1);
+    private final Path folder;
+    private final Path authority;
+
+    RemoteTlsTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        this.authority = Files.writeString(folder.resolve("ca.crt"), TRUSTED.certificatePem());
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    private RemoteTls tls(KeyedCertificate signer, String host, boolean mutual) throws IOException {
+        KeyedCertificate own =
+                signer.issue(CertificateProfile.tls(host, List.of(host), Set.of(Use.SERVER, Use.CLIENT), DAY));
+        Path certificate = Files.writeString(Files.createTempFile(folder, "", ".crt"), own.certificatePem());
+        Path key = Files.writeString(Files.createTempFile(folder, "", ".key"), own.keyPem());
+        return mutual ? RemoteTls.mutual(certificate, key, authority) : RemoteTls.serving(certificate, key);
+    }
+
+    private InetSocketAddress serve(RemoteTls tls) throws IOException {
+        return group.serve(group.serverOf(1).tls(tls));
+    }
+
+    private String propose(InetSocketAddress server, RemoteTls tls) throws IOException {
+        return group.own(clientOf(server).tls(tls).connect())
+                .propose(bytes("a"))
+                .join();
+    }
+
+    @Test
+    void mutualTlsAcceptsOnlyClientsWithATrustedCertificate() throws Exception {
+        InetSocketAddress server = serve(tls(TRUSTED, "127.0.0.1", true));
+        RemoteTls untrusted = tls(OTHER, "client", true);
+        assertThatThrownBy(() -> propose(server, untrusted)).hasMessageContaining("Cannot reach");
+        assertThatThrownBy(() -> propose(server, RemoteTls.trusting(authority))).hasMessageContaining("Cannot reach");
+        assertThatThrownBy(() -> group.connect(server)).hasMessageContaining("TLS");
+        assertThat(propose(server, tls(TRUSTED, "client", true))).isEqualTo("1");
+    }
+
+    @Test
+    void aClientVerifiesTheAuthorityAndTheHostOfTheServer() throws Exception {
+        RemoteTls client = RemoteTls.trusting(authority);
+        assertThatThrownBy(() -> propose(serve(tls(OTHER, "127.0.0.1", false)), client))
+                .hasMessageContaining("none of the trusted authorities");
+        assertThatThrownBy(() -> propose(serve(tls(TRUSTED, "another", false)), client))
+                .hasMessageContaining("subject alternative names");
+        assertThatThrownBy(() -> propose(group.serve(1), client)).hasMessageContaining("TLS");
+        assertThat(propose(serve(tls(TRUSTED, "127.0.0.1", false)), client)).isEqualTo("1");
+    }
+
+    @Test
+    @Tag("long")
+    void aRevokedClientLosesItsConnection() throws Exception {
+        Path list = Files.write(folder.resolve("revoked.crl"), revocationList(BigInteger.ONE));
+        InetSocketAddress server = group.serve(group.serverOf(1)
+                .limits(ServedGroup.LIMITS.withIdleTimeout(Duration.ofSeconds(2)))
+                .tls(tls(TRUSTED, "127.0.0.1", true).withRevocations(list)));
+        RemoteTls own = tls(TRUSTED, "client", true);
+        RemoteClient<String> client = group.own(clientOf(server).tls(own).start());
+        assertThat(client.propose(bytes("a")).join()).isEqualTo("1");
+        BigInteger serial =
+                TlsCredentials.read(requireNonNull(own.files)).chain().get(0).getSerialNumber();
+        Files.write(list, revocationList(serial));
+        Stream<String> outcomes =
+                Stream.generate(() -> client.read(ReadLevel.LOCAL, bytes("count"), Duration.ofSeconds(1))
+                        .handle((result, failure) -> String.valueOf(failure))
+                        .join());
+        assertThat(outcomes.limit(1_000_000).anyMatch(outcome -> outcome.contains("Cannot reach")))
+                .isTrue();
+    }
+
+    /** Returns a list with one certificate (RFC 5280, section 5). A local file needs no valid signature. */
+    private static byte[] revocationList(BigInteger serial) {
+        HexFormat hex = HexFormat.of();
+        String algorithm = der("30", der("06", "2a8648ce3d040302"));
+        String issuer =
+                hex.formatHex(TRUSTED.certificate().getSubjectX500Principal().getEncoded());
+        String time = der("17", hex.formatHex(bytes("260101000000Z")));
+        String entries = der("30", der("30", der("02", hex.formatHex(serial.toByteArray())) + time));
+        return hex.parseHex(der("30", der("30", algorithm + issuer + time + entries) + algorithm + der("03", "0000")));
+    }
+
+    private static String der(String tag, String content) {
+        return "%s%02x%s".formatted(tag, content.length() / 2, content);
+    }
+
+    @Test
+    void aContextCanReplaceTheFiles() throws Exception {
+        TlsFiles files = requireNonNull(tls(TRUSTED, "127.0.0.1", true).files);
+        RemoteTls both = RemoteTls.ofContext(TlsCredentials.read(files).context(), true);
+        InetSocketAddress server = serve(both);
+        assertThatThrownBy(() -> propose(server, RemoteTls.trusting(authority))).hasMessageContaining("Cannot reach");
+        assertThat(propose(server, both)).isEqualTo("1");
+    }
+
+    @Test
+    void unusableSettingsAreExplained() {
+        Path missing = folder.resolve("missing.crt");
+        assertThatThrownBy(() -> serve(RemoteTls.trusting(authority))).hasMessageContaining("needs a certificate");
+        assertThatThrownBy(() -> serve(RemoteTls.serving(missing, missing))).hasMessageContaining("missing.crt");
+        assertThatThrownBy(() -> propose(group.serve(1), RemoteTls.serving(missing, missing)))
+                .hasMessageContaining("needs the authorities");
+    }
+}

@@ -1,0 +1,126 @@
+package io.jangada.remote.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.CommandTooLargeException;
+import io.jangada.api.error.NodeClosedException;
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.RaftException;
+import io.jangada.core.model.NodeId;
+import io.jangada.session.SessionReply;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class FramesTest {
+    private static final Payload AB = new Payload(new byte[] {(byte) 0xab});
+
+    /** The type and the body of each message in version 1. Released programs depend on these bytes. */
+    private static final List<Map.Entry<Message, String>> GOLDEN = List.of(
+            Map.entry(new Message.Hello(1, 2, "g"), "01 01 02 000167"),
+            Map.entry(new Message.Ping(), "02"),
+            Map.entry(new Message.Command(5, AB), "03 00000005 ab"),
+            Map.entry(new Message.Query(ReadLevel.LINEARIZABLE, AB), "04 00 0000000000000000 ab"),
+            Map.entry(new Message.Query(ReadLevel.LEASE, AB), "04 01 0000000000000000 ab"),
+            Map.entry(new Message.Query(ReadLevel.LOCAL, AB), "04 02 0000000000000000 ab"),
+            Map.entry(new Message.Query(ReadLevel.boundedStale(Duration.ofNanos(9)), AB), "04 03 0000000000000009 ab"),
+            Map.entry(new Message.Welcome(1, NodeId.of(2), 3), "05 01 0000000000000002 00000003"),
+            Map.entry(new Message.Refusal("g"), "06 000167"),
+            Map.entry(
+                    new Message.View(1, NodeId.of(2), List.of("g:1")),
+                    "07 0000000000000001 0000000000000002 01 0003673a31"),
+            Map.entry(new Message.Result(AB), "08 ab"),
+            Map.entry(session(new SessionReply.Opened<>(1, 2)), "09 00 0000000000000001 0000000000000002"),
+            Map.entry(session(new SessionReply.Alive<>()), "09 01 0000000000000000 0000000000000000"),
+            Map.entry(session(new SessionReply.Closed<>()), "09 02 0000000000000000 0000000000000000"),
+            Map.entry(session(new SessionReply.Expired<>(1)), "09 03 0000000000000001 0000000000000000"),
+            Map.entry(new Message.Failure(FailureKind.UNKNOWN, "g"), "0a 05 000167"));
+
+    private static Message session(SessionReply<Message> reply) {
+        return new Message.SessionStatus(reply);
+    }
+
+    private static ByteBuf stream() {
+        ByteBuf out = FrameWriter.preface(Unpooled.buffer());
+        GOLDEN.forEach(each -> FrameWriter.frame(out, 7, each.getKey()));
+        return out;
+    }
+
+    private static List<Message> decode(ByteBuf in, int pieceBytes) throws ProtocolException {
+        List<Message> messages = new ArrayList<>();
+        FrameReader reader = new FrameReader();
+        FrameReader.Receiver receiver = new FrameReader.Receiver() {
+            @Override
+            public boolean admit(FrameType type, long request, int bodyBytes) {
+                return bodyBytes < 1_000;
+            }
+
+            @Override
+            public void receive(long request, Message message) {
+                messages.add(message);
+            }
+        };
+        while (in.isReadable()) {
+            reader.read(in.readSlice(Math.min(pieceBytes, in.readableBytes())), receiver);
+        }
+        return messages;
+    }
+
+    @Test
+    void theBytesOfVersion1DoNotChange() {
+        StringBuilder expected = new StringBuilder("4a475243");
+        for (Map.Entry<Message, String> each : GOLDEN) {
+            String hex = each.getValue().replace(" ", "");
+            expected.append("%s%016x%08x%s".formatted(hex.substring(0, 2), 7, hex.length() / 2 - 1, hex.substring(2)));
+        }
+        assertThat(ByteBufUtil.hexDump(stream())).isEqualTo(expected.toString());
+    }
+
+    @Test
+    void framesCanArriveInPiecesOfAnySize() throws ProtocolException {
+        for (int pieceBytes = 1; pieceBytes < 50; pieceBytes++) {
+            assertThat(decode(stream(), pieceBytes))
+                    .isEqualTo(GOLDEN.stream().map(Map.Entry::getKey).toList());
+        }
+    }
+
+    @Test
+    void damagedBytesCauseOnlyProtocolExceptions() {
+        Random random = new Random(1);
+        int rejected = 0;
+        for (int run = 0; run < 2_000; run++) {
+            ByteBuf in = stream();
+            try {
+                decode(in.setByte(random.nextInt(in.readableBytes()), random.nextInt(256)), 64);
+            } catch (ProtocolException e) {
+                rejected++;
+            }
+        }
+        assertThat(rejected).isGreaterThan(200);
+    }
+
+    @Test
+    void aFailureKeepsItsGuaranteeOnTheWay() {
+        for (RaftException sent : List.of(
+                new NotLeaderException(""),
+                new NodeClosedException(""),
+                new OverloadedException(OverloadedException.Limit.SPACE, ""),
+                new CommandTooLargeException(""),
+                new OutcomeUnknownException(""))) {
+            RaftException received = FailureKind.of(sent).toException("");
+            assertThat(received.safeToRetry()).isEqualTo(sent.safeToRetry());
+            assertThat(received.hadNoEffect()).isEqualTo(sent.hadNoEffect());
+        }
+        assertThat(FailureKind.of(new IllegalStateException())).isEqualTo(FailureKind.UNKNOWN);
+    }
+}
