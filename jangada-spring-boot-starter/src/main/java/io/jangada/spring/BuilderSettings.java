@@ -1,0 +1,92 @@
+package io.jangada.spring;
+
+import io.jangada.Jangada;
+import io.jangada.api.ClusterId;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.transport.PeerTls;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
+/** Copies the properties to the builder of a node. Each error names its property. */
+record BuilderSettings(JangadaProperties properties, Jangada<?> builder) {
+
+    void apply() {
+        applyMembers();
+        builder.directory(path("directory", properties.directory(), "Set a folder that only this node uses"))
+                .cluster(new ClusterId(properties.cluster()))
+                .leaseReads(properties.leaseReads());
+        if (properties.join()) {
+            builder.join();
+        }
+        set("listen", properties.listen(), builder::listen);
+        set("request-timeout", properties.requestTimeout(), builder::requestTimeout);
+        set("disk-reserve", properties.diskReserve().toBytes(), builder::diskReserve);
+        set("timing", properties.timing(), times -> builder.timing(timing(times)));
+        set("snapshots", properties.snapshots(), snapshots -> builder.snapshots(policy(snapshots)));
+        set("snapshots.retained", properties.snapshots().retained(), builder::retainedSnapshots);
+        set("tls", properties.tls(), files -> builder.tls(tls(files)));
+    }
+
+    private void applyMembers() {
+        Long self = properties.id();
+        Map<Long, String> members = properties.members();
+        if (self == null) {
+            throw invalid("id", null, "It is missing. Set the number of this node, as in jangada.id=1");
+        }
+        if (members == null || !members.containsKey(self)) {
+            throw invalid("members." + self, null, "It is missing. Set the address of this node, as in 10.0.0.1:7000");
+        }
+        members.forEach((id, address) -> set("members." + id, address, text -> {
+            if (id.equals(self)) {
+                builder.self(NodeId.of(id), text);
+            } else {
+                builder.peer(NodeId.of(id), text);
+            }
+        }));
+    }
+
+    static Timing timing(JangadaProperties.Times times) {
+        long electionNanos = times.electionTimeout().toNanos();
+        return new Timing(times.heartbeatInterval().toNanos(), electionNanos, 2 * electionNanos);
+    }
+
+    static SnapshotPolicy policy(JangadaProperties.Snapshots snapshots) {
+        return new SnapshotPolicy(
+                snapshots.everyEntries(), snapshots.everyBytes().toBytes());
+    }
+
+    private static PeerTls tls(JangadaProperties.Tls files) {
+        String remedy = "TLS needs all three files: certificate, key and authorities";
+        return PeerTls.ofFiles(
+                path("tls.certificate", files.certificate(), remedy),
+                path("tls.key", files.key(), remedy),
+                path("tls.authorities", files.authorities(), remedy));
+    }
+
+    /** Paths are bound as texts, because Spring would first look for a relative path on the class path. */
+    private static Path path(String name, @Nullable String value, String remedy) {
+        if (value == null || value.isBlank()) {
+            throw invalid(name, value, "It is missing. " + remedy);
+        }
+        return Path.of(value);
+    }
+
+    private static <T> void set(String name, @Nullable T value, Consumer<T> setter) {
+        try {
+            if (value != null) {
+                setter.accept(value);
+            }
+        } catch (IllegalArgumentException e) {
+            throw invalid(name, value, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static RuntimeException invalid(String name, @Nullable Object value, String reason) {
+        return new InvalidConfigurationPropertyValueException("jangada." + name, value, reason);
+    }
+}

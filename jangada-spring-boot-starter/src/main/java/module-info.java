@@ -1,0 +1,17 @@
+/** A node in a Spring Boot application. See {@link io.jangada.spring.JangadaAutoConfiguration}. */
+module io.jangada.spring {
+    requires transitive io.jangada;
+    requires io.jangada.micrometer;
+    requires static org.jspecify;
+    requires org.slf4j;
+    requires spring.beans;
+    requires spring.boot;
+    requires transitive spring.boot.autoconfigure;
+    requires static spring.boot.health;
+    requires spring.context;
+    requires spring.core;
+
+    exports io.jangada.spring;
+
+    opens io.jangada.spring;
+}

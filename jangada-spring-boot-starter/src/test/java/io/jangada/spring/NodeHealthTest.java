@@ -1,0 +1,51 @@
+package io.jangada.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.DiskStatus;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.StorageSpace;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.Damage;
+import io.jangada.core.model.DiskStall;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.RoleName;
+import io.jangada.core.model.SpaceLevel;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class NodeHealthTest {
+    private static final RaftStatus FOLLOWER = new RaftStatus(
+            NodeId.of(1),
+            RoleName.FOLLOWER,
+            3,
+            NodeId.of(12),
+            1,
+            9,
+            9,
+            9,
+            0,
+            new MembershipAt(0, Membership.NONE),
+            Damage.NONE);
+
+    private static String health(NodeStatus.Health state, DiskStatus disk, boolean removed) {
+        Throwable failure = state == NodeStatus.Health.FAILED ? new IOException("fsync") : null;
+        return NodeHealth.of(new NodeStatus(state, FOLLOWER, 9, failure, disk, removed))
+                .toString();
+    }
+
+    @Test
+    void aNodeThatKnowsALeaderIsUpOnlyIfItCanWork() {
+        NodeStatus.Health running = NodeStatus.Health.RUNNING;
+        DiskStatus stalled = new DiskStatus(StorageSpace.UNLIMITED, new DiskStall(1, 1));
+        DiskStatus full = new DiskStatus(new StorageSpace("d", 0, 1 << 20, SpaceLevel.EXHAUSTED), DiskStall.NONE);
+        assertThat(health(running, DiskStatus.WELL, false)).contains("UP", "leader=12");
+        assertThat(health(running, stalled, false)).contains("DOWN", "does not respond");
+        assertThat(health(running, full, false)).contains("DOWN", "full");
+        assertThat(health(running, DiskStatus.WELL, true)).contains("OUT_OF_SERVICE", "removed");
+        assertThat(health(NodeStatus.Health.CLOSED, DiskStatus.WELL, false)).contains("OUT_OF_SERVICE", "closed");
+        assertThat(health(NodeStatus.Health.FAILED, DiskStatus.WELL, false)).contains("DOWN", "fsync");
+    }
+}

@@ -1,0 +1,220 @@
+package io.jangada.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.Jangada;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.Session;
+import io.jangada.session.SessionOptions;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
+
+/** Starts real applications, whose nodes use folders and ports. */
+@Timeout(180)
+class StarterTest {
+    private final Path folder;
+
+    StarterTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    static final class Counter implements StateMachine<String> {
+        private long count;
+
+        @Override
+        public String apply(long index, long term, byte[] command) {
+            return Long.toString(++count);
+        }
+    }
+
+    record Tickets(RaftNode<String> node) {
+        CompletableFuture<String> next() {
+            return node.propose(new byte[1]);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Shop {
+        /** Uses the registry, which must not cause a cycle with the metrics of the node. */
+        @Bean
+        Counter counter(MeterRegistry registry) {
+            Counter counter = new Counter();
+            registry.gauge("tickets", counter, each -> (double) each.count);
+            return counter;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithSessions {
+        @Bean
+        @Primary
+        SessionStateMachine<String> sessions(Counter counter) {
+            return new SessionStateMachine<>(counter, ResultCodec.TEXT);
+        }
+
+        @Bean
+        JangadaCustomizer inMemory() {
+            return Jangada::inMemory;
+        }
+
+        @Bean
+        Session<String> session(RaftNode<SessionReply<String>> node) {
+            return Session.open(node, SessionOptions.DEFAULT).join();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithOwnNode {
+        @Bean
+        RaftNode<String> own(Counter counter) throws IOException {
+            return Jangada.builder(counter)
+                    .self(NodeId.of(7), "127.0.0.1:0")
+                    .inMemory()
+                    .start();
+        }
+    }
+
+    private ConfigurableApplicationContext start(Class<?> beans, String... properties) {
+        return new SpringApplicationBuilder(Shop.class, beans)
+                .properties("spring.main.banner-mode=off", "jangada.id=1", "jangada.members.1=127.0.0.1:0")
+                .properties("jangada.request-timeout=1m", "jangada.shutdown-timeout=1m")
+                .properties("jangada.directory=" + folder.resolve("data"), "jangada.timing.election-timeout=5m")
+                .properties(properties)
+                .run();
+    }
+
+    private static Health health(ConfigurableApplicationContext application) {
+        return requireNonNull(application
+                .getBean("jangadaHealthIndicator", HealthIndicator.class)
+                .health());
+    }
+
+    @Test
+    void anApplicationGetsANodeWithHealthAndMetricsAndFinishesItsCommandsAtShutdown() {
+        List<CompletableFuture<String>> open = new ArrayList<>();
+        try (var application = start(Tickets.class)) {
+            Tickets tickets = application.getBean(Tickets.class);
+            assertThat(tickets.next().join()).isEqualTo("1");
+            assertThat(health(application).getStatus()).isEqualTo(Status.UP);
+            assertThat(health(application).getDetails()).containsEntry("role", "LEADER");
+            assertThat(application
+                            .getBean(MeterRegistry.class)
+                            .get("jangada.members")
+                            .gauge()
+                            .value())
+                    .isOne();
+            for (int i = 0; i < 1_000; i++) {
+                open.add(tickets.next());
+            }
+            application.getBean(GracefulShutdown.class).stop();
+            assertThat(open).allSatisfy(future -> assertThat(future).isCompleted());
+        }
+        try (var application = start(Tickets.class, "management.health.jangada.enabled=false")) {
+            assertThat(application.getBean(Tickets.class).next().join()).isEqualTo("1002");
+            assertThat(application.containsBean("jangadaHealthIndicator")).isFalse();
+        }
+    }
+
+    /** With election timeouts of minutes, only a transfer can make the other node the leader. */
+    @Test
+    void aLeaderTransfersItsLeadershipAtShutdown() throws IOException {
+        String address = freeAddress();
+        try (var second = start(
+                Tickets.class,
+                "jangada.id=2",
+                "jangada.join=true",
+                "jangada.members.2=" + address,
+                "jangada.members.1=" + freeAddress(),
+                "jangada.shutdown-timeout=0",
+                "jangada.directory=" + folder.resolve("second"))) {
+            assertThat(health(second).getStatus()).isEqualTo(Status.DOWN);
+            String first = "jangada.members.1=" + second.getEnvironment().getProperty("jangada.members.1");
+            try (var application = start(Tickets.class, first)) {
+                Tickets tickets = application.getBean(Tickets.class);
+                assertThat(tickets.next().join()).isEqualTo("1");
+                MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), MemberInfo.at(address));
+                tickets.node()
+                        .changeMembership(MembershipChange.of(add), Duration.ofMinutes(1))
+                        .join();
+            }
+            CompletableFuture<Boolean> leads = new CompletableFuture<>();
+            second.getBean(Tickets.class).node().onStatusChange(status -> {
+                if (status.raft().leads()) {
+                    leads.complete(true);
+                }
+            });
+            assertThat(leads).succeedsWithin(Duration.ofMinutes(1));
+        }
+    }
+
+    /** Returns a port below those that the system gives to outgoing connections. */
+    private static String freeAddress() throws IOException {
+        while (true) {
+            int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
+            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return "127.0.0.1:" + socket.getLocalPort();
+            } catch (BindException e) {
+                // Another program uses this port.
+            }
+        }
+    }
+
+    @Test
+    void thePrimaryStateMachineAndCustomizersAreUsed() {
+        try (var application = start(WithSessions.class)) {
+            Session<?> session = application.getBean(Session.class);
+            assertThat(session.submit(new byte[1]).join()).isEqualTo("1");
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void anApplicationCanDefineItsOwnNodeOrHaveNone() {
+        try (var application = start(WithOwnNode.class)) {
+            assertThat(health(application).getDetails()).containsEntry("node", "7");
+        }
+        try (var application = start(Shop.class, "jangada.enabled=false")) {
+            assertThat(application.getBeanNamesForType(RaftNode.class)).isEmpty();
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aMisspelledPropertyStopsTheStart() {
+        assertThatThrownBy(() -> start(Tickets.class, "jangada.tsl.key=a"))
+                .rootCause()
+                .hasMessageContaining("jangada.tsl.key");
+    }
+}
