@@ -29,6 +29,8 @@
     <module>jangada-micrometer</module>
     <module>jangada-examples</module>
     <module>jangada-testkit</module>
+    <module>jangada-remote</module>
+    <module>jangada-spring-boot-starter</module>
     <module>jangada-kv</module>
     <module>jangada-etcd-proto</module>
     <module>jangada-server</module>

@@ -60,6 +60,16 @@
       </dependency>
       <dependency>
         <groupId>io.jangada</groupId>
+        <artifactId>jangada-remote</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
+        <artifactId>jangada-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
         <artifactId>jangada-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -34,6 +34,21 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-remote</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Only its class files are checked. Spring stays off the class path of the servers that tests start. -->
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-spring-boot-starter</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-examples</artifactId>
       <version>${project.version}</version>
     </dependency>

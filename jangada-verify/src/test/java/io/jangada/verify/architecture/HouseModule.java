@@ -19,6 +19,8 @@ enum HouseModule {
     SESSION("io.jangada.session"),
     BUNDLE("io.jangada"),
     MICROMETER("io.jangada.micrometer"),
+    REMOTE("io.jangada.remote"),
+    SPRING("io.jangada.spring"),
     EXAMPLES("io.jangada.examples"),
     TESTKIT("io.jangada.testkit"),
     KV("io.jangada.kv"),
@@ -48,6 +50,8 @@ enum HouseModule {
             case API -> EnumSet.of(CORE);
             case NODE, STORAGE, TRANSPORT, SESSION, MICROMETER, KV -> EnumSet.of(CORE, API);
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
+            case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
+            case SPRING -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER);
             case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case SERVER -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, ETCD);

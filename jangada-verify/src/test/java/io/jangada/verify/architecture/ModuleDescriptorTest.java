@@ -30,6 +30,8 @@ final class ModuleDescriptorTest {
             "io.jangada.storage", Set.of("io.jangada.storage", "io.jangada.storage.disk"),
             "io.jangada", Set.of("io.jangada"),
             "io.jangada.micrometer", Set.of("io.jangada.micrometer"),
+            "io.jangada.remote", Set.of("io.jangada.remote"),
+            "io.jangada.spring", Set.of("io.jangada.spring"),
             "io.jangada.session", Set.of("io.jangada.session"),
             "io.jangada.server", Set.of(),
             "io.jangada.embedded", Set.of("io.jangada.embedded", "io.jangada.embedded.junit"));
@@ -43,6 +45,8 @@ final class ModuleDescriptorTest {
             requires("io.jangada.session", "api"),
             requires("io.jangada", "api", "node", "storage", "transport", "session"),
             requires("io.jangada.micrometer", "api"),
+            requires("io.jangada.remote", "api", "transport", "session"),
+            Map.entry("io.jangada.spring", Set.of("io.jangada", "io.jangada.micrometer")),
             requires("io.jangada.testkit", "core", "api", "node", "storage", "transport", "session"),
             requires("io.jangada.kv", "api"),
             requires("io.jangada.etcd"),
@@ -101,7 +105,7 @@ final class ModuleDescriptorTest {
                     .as("other modules that %s may require", name)
                     .containsAll(requires(name, false));
         }
-        for (String name : Set.of("io.jangada.transport", "io.jangada")) {
+        for (String name : Set.of("io.jangada.transport", "io.jangada.remote", "io.jangada")) {
             assertThat(requires(name, false))
                     .as("other modules that %s requires", name)
                     .allMatch(required -> LIBRARY_REQUIRES.contains(required) || required.startsWith("io.netty."));

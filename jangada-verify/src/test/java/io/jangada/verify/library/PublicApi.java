@@ -28,8 +28,8 @@ final class PublicApi {
     /** Stands between such a type and a method without a body, which those classes must have. */
     static final String ABSTRACT = " must implement ";
 
-    private static final List<String> MODULES =
-            List.of("core", "api", "node", "storage", "transport", "session", "bundle", "testkit", "micrometer");
+    private static final List<String> MODULES = List.of(
+            "core", "api", "node", "storage", "transport", "session", "bundle", "testkit", "micrometer", "remote");
     /** An export without {@code to}, that is, to all modules. */
     private static final Pattern EXPORT = Pattern.compile("exports ([\\w.]+);");
 
