@@ -1,5 +1,8 @@
 package io.jangada.bench.group;
 
+import io.jangada.etcd.rpc.StatusRequest;
+import io.jangada.etcd.rpc.StatusResponse;
+
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -18,21 +21,26 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A client with a connection to each member of a cluster, which it uses in turn. Thread-safe. */
+/** A client that sends its load to the leader of a cluster. Thread-safe. */
 final class EtcdClient implements AutoCloseable {
-    private static final int KEYS = 1_000;
+    private static final int KEYS = 100_000;
     private static final int PUTS_IN_A_TRANSACTION = 100;
+
+    /** The source of all values. Equal values would favor a server that compresses its files. */
+    private static final ByteString NOISE = ByteString.copyFrom(Latencies.command(4 << 20));
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<KVGrpc.KVStub> members = new ArrayList<>();
-    private final AtomicLong requests = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
+    private volatile int leader;
 
     /** Connects to the members that listen on these ports of 127.0.0.1. */
     EtcdClient(List<Integer> ports) {
         for (int port : ports) {
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
                     .usePlaintext()
+// The client shares the cores with the servers, so it avoids all optional work.
+.directExecutor().disableRetry()
                     .build();
             channels.add(channel);
             members.add(KVGrpc.newStub(channel).withWaitForReady());
@@ -40,12 +48,26 @@ final class EtcdClient implements AutoCloseable {
     }
 
     /** Sends a request for a random key. */
-    CompletableFuture<?> send(EtcdRequest request, byte[] value) {
+    CompletableFuture<?> send(EtcdRequest request, int bytes) {
         if (request.writes()) {
-            writtenBytes.addAndGet(value.length);
+            writtenBytes.addAndGet(bytes);
         }
-        KVGrpc.KVStub member = members.get((int) (requests.incrementAndGet() % members.size()));
-        return request.send(member, key(ThreadLocalRandom.current().nextInt(KEYS)), ByteString.copyFrom(value));
+        return request.send(members.get(leader), key(ThreadLocalRandom.current().nextInt(KEYS)), randomValue(bytes));
+    }
+
+    private static ByteString randomValue(int bytes) {
+        int from = ThreadLocalRandom.current().nextInt(NOISE.size() - bytes);
+        return NOISE.substring(from, from + bytes);
+    }
+
+    /** Sends the next requests to the current leader. */
+    void findLeader() {
+        for (int member = 0; member < channels.size(); member++) {
+            StatusResponse status = EtcdRequest.answer(MaintenanceGrpc.newStub(channels.get(member))::status, StatusRequest.getDefaultInstance()).join();
+            if (status.getLeader() == status.getHeader().getMemberId()) {
+                leader = member;
+            }
+        }
     }
 
     /** Returns the size of all values that were sent. */
@@ -64,12 +86,12 @@ final class EtcdClient implements AutoCloseable {
     }
 
     /** Creates all keys. */
-    void createKeys(byte[] value) {
+    void createKeys(int bytes) {
         for (int from = 0; from < KEYS; from += PUTS_IN_A_TRANSACTION) {
             TxnRequest.Builder puts = TxnRequest.newBuilder();
             for (int number = from; number < from + PUTS_IN_A_TRANSACTION; number++) {
                 puts.addSuccess(
-                        RequestOp.newBuilder().setRequestPut(EtcdRequest.put(key(number), ByteString.copyFrom(value))));
+                        RequestOp.newBuilder().setRequestPut(EtcdRequest.put(key(number), randomValue(bytes))));
             }
             EtcdRequest.answer(members.get(0)::txn, puts.build()).join();
         }

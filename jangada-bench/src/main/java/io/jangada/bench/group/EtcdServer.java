@@ -24,10 +24,10 @@ record EtcdServer(String title, String program, int warmUpSeconds) implements Sy
     static final String ETCD = "etcd";
 
     private static final int BYTES = 256;
-    private static final List<Integer> CLIENTS = List.of(1, 64);
+    private static final List<Integer> CLIENTS = List.of(1, 64, 1_024);
 
     /** With this limit, the first measurements end in the first minute. */
-    private static final int MOST_SECONDS = 6;
+    private static final int MOST_SECONDS = 4;
 
     /** etcd otherwise stops accepting writes at 2 GiB, which a fast machine reaches. */
     private static final List<String> FLAGS = List.of("--quota-backend-bytes", "8589934592");
@@ -53,7 +53,7 @@ record EtcdServer(String title, String program, int warmUpSeconds) implements Sy
             List<String> command = new ArrayList<>(List.of(program));
             command.addAll(FLAGS);
             try (EtcdCluster cluster = EtcdCluster.start(command, folder)) {
-                cluster.client().createKeys(new byte[BYTES]);
+                cluster.client().createKeys(BYTES);
                 int each = Math.min(seconds, MOST_SECONDS);
                 measure(cluster, each, "first minute", steps);
                 while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(warmUpSeconds)) {
@@ -87,8 +87,9 @@ record EtcdServer(String title, String program, int warmUpSeconds) implements Sy
 
     private static Load.Result load(EtcdCluster cluster, EtcdRequest request, int clients, int seconds)
             throws InterruptedException {
+cluster.client().findLeader();
         return Load.closed(clients, BYTES, seconds)
-                .run(value -> cluster.client().send(request, value));
+                .run(value -> cluster.client().send(request, BYTES));
     }
 
     /** Returns the first line of {@code --version}. For Jangada, this also builds the server if necessary. */

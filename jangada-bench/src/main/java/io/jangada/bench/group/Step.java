@@ -32,8 +32,8 @@ record Step(Section section, List<Object> labels) {
 
         static final Section SERVERS = new Section(
                 "Servers",
-                "A client sends requests to all members in turn through the etcd API, first in the first minute after"
-                        + " the start, and again after some minutes of load. The values have 256 bytes.",
+                "A client sends requests to the leader through the etcd API, first in the first minute after"
+                        + " the start, and again after some minutes of load. 100,000 keys have 256 random bytes.",
                 List.of("time", "request", "in progress"));
     }
 }
