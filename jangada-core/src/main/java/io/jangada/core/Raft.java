@@ -78,6 +78,14 @@ public final class Raft {
         return roles.log().slice(from, to, maxBytes);
     }
 
+    /**
+     * Reports that the caller has taken all {@link #entries} up to this index. They leave the memory unless a follower
+     * lacks them, so that the garbage collector need not copy them.
+     */
+    public void entriesTaken(long index) {
+        roles.log().release(Math.min(index, roles.replicatedIndex()));
+    }
+
     /** Returns how many messages were ignored because they were for another node or not from a member of the group. */
     public long ignoredMessages() {
         return roles.ignoredMessages();

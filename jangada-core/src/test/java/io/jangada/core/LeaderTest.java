@@ -52,6 +52,21 @@ class LeaderTest {
     }
 
     @Test
+    void aTakenEntryLeavesTheMemoryWhenAllFollowersHaveIt() {
+        Core core = Core.settledLeader();
+        core.step(new Event.Propose(List.of(new Proposal(7, new byte[1 << 20]))));
+        core.sync();
+        core.receive(AppendResponse.matched(A, ME, 5, 5));
+        core.raft.entriesTaken(5);
+        assertThat(core.raft.entries(5, 5, 1)).hasSize(1);
+        core.receive(AppendResponse.matched(B, ME, 5, 5));
+        core.raft.entriesTaken(4);
+        assertThat(core.raft.entries(5, 5, 1)).hasSize(1);
+        core.raft.entriesTaken(5);
+        assertThat(core.raft.entries(5, 5, 1)).isEmpty();
+    }
+
+    @Test
     void itsOwnEntryCountsOnlyWhenItIsDurable() {
         Core core = Core.settledLeader();
         core.propose(7);

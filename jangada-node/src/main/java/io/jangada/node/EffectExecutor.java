@@ -163,6 +163,7 @@ final class EffectExecutor<R> {
         boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || workers.applier().entryBytes() > MAX_QUEUED_BYTES;
         List<Entry> entries = lagging ? List.of() : raft.entries(passedToApplier + 1, toIndex, APPLY_BYTES);
         workers.applier().commit(toIndex, entries, proposals);
+        raft.entriesTaken(toIndex);
         passedToApplier = toIndex;
     }
 

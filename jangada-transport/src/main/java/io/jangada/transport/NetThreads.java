@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.core.model.NodeId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
@@ -83,6 +84,8 @@ final class NetThreads {
         ChannelConfig config = channel.config();
         config.setOption(ChannelOption.TCP_NODELAY, true);
         config.setOption(ChannelOption.SO_KEEPALIVE, true);
+        // In small heaps, Netty's default allocator takes new memory from the system for each large buffer.
+        config.setAllocator(PooledByteBufAllocator.DEFAULT);
         config.setWriteBufferWaterMark(WATER_MARK);
         if (epoll) {
             int millis = timing.deadPeerTimeoutMillis();

@@ -1,8 +1,5 @@
 package io.jangada.bench.group;
 
-import io.jangada.etcd.rpc.StatusRequest;
-import io.jangada.etcd.rpc.StatusResponse;
-
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -12,6 +9,8 @@ import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RequestOp;
+import io.jangada.etcd.rpc.StatusRequest;
+import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.etcd.rpc.TxnRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,8 +38,9 @@ final class EtcdClient implements AutoCloseable {
         for (int port : ports) {
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
                     .usePlaintext()
-// The client shares the cores with the servers, so it avoids all optional work.
-.directExecutor().disableRetry()
+                    // The client shares the cores with the servers, so it avoids all optional work.
+                    .directExecutor()
+                    .disableRetry()
                     .build();
             channels.add(channel);
             members.add(KVGrpc.newStub(channel).withWaitForReady());
@@ -63,7 +63,9 @@ final class EtcdClient implements AutoCloseable {
     /** Sends the next requests to the current leader. */
     void findLeader() {
         for (int member = 0; member < channels.size(); member++) {
-            StatusResponse status = EtcdRequest.answer(MaintenanceGrpc.newStub(channels.get(member))::status, StatusRequest.getDefaultInstance()).join();
+            StatusResponse status = EtcdRequest.answer(
+                            MaintenanceGrpc.newStub(channels.get(member))::status, StatusRequest.getDefaultInstance())
+                    .join();
             if (status.getLeader() == status.getHeader().getMemberId()) {
                 leader = member;
             }
@@ -90,8 +92,7 @@ final class EtcdClient implements AutoCloseable {
         for (int from = 0; from < KEYS; from += PUTS_IN_A_TRANSACTION) {
             TxnRequest.Builder puts = TxnRequest.newBuilder();
             for (int number = from; number < from + PUTS_IN_A_TRANSACTION; number++) {
-                puts.addSuccess(
-                        RequestOp.newBuilder().setRequestPut(EtcdRequest.put(key(number), randomValue(bytes))));
+                puts.addSuccess(RequestOp.newBuilder().setRequestPut(EtcdRequest.put(key(number), randomValue(bytes))));
             }
             EtcdRequest.answer(members.get(0)::txn, puts.build()).join();
         }

@@ -87,7 +87,7 @@ record EtcdServer(String title, String program, int warmUpSeconds) implements Sy
 
     private static Load.Result load(EtcdCluster cluster, EtcdRequest request, int clients, int seconds)
             throws InterruptedException {
-cluster.client().findLeader();
+        cluster.client().findLeader();
         return Load.closed(clients, BYTES, seconds)
                 .run(value -> cluster.client().send(request, BYTES));
     }

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This class changes memory only. {@link WriteStream} makes the same changes on the disk.
  */
 public final class RaftLog {
+    /** The newest entries stay in memory in any case: after an election, other members may lack some of them. */
+    private static final long MIN_TAIL_BYTES = 512 << 10;
+
     private final TermRuns terms;
     private final EntryTail tail;
     private final long maxTailBytes;
@@ -265,6 +268,11 @@ public final class RaftLog {
         commitIndex = index;
         remember(installed);
         return base;
+    }
+
+    /** Removes entries up to this index from memory, because they will probably not be read again. */
+    public void release(long index) {
+        tail.evictUpTo(Math.min(index, applicableIndex()), MIN_TAIL_BYTES);
     }
 
     private void evict() {

@@ -93,6 +93,15 @@ public final class Replicator {
         return peer == null ? 0 : peer.matchIndex();
     }
 
+    /** Returns the last entry that is durable on all followers. */
+    public long lowestMatchIndex() {
+        long lowest = log.lastIndex();
+        for (Peer peer : peers.values()) {
+            lowest = Math.min(lowest, peer.matchIndex());
+        }
+        return lowest;
+    }
+
     /** Returns whether all followers accept entries and know the commit index, so that a heartbeat has no news. */
     public boolean areAllUpToDate() {
         for (Peer peer : peers.values()) {

@@ -84,6 +84,10 @@ final class Leader extends Role {
         return leaderIsLive() && !transfer.blocksWork();
     }
 
+    long lowestMatchIndex() {
+        return replicator.lowestMatchIndex();
+    }
+
     List<PeerProgress> progress(long nowNanos) {
         return replicator.progress(node -> rounds.unheardForNanos(node, nowNanos));
     }

@@ -100,6 +100,11 @@ public final class Roles {
         return context.memberships;
     }
 
+    /** Returns the last entry that this node need not send to any follower. */
+    public long replicatedIndex() {
+        return transitions.role() instanceof Leader leader ? leader.lowestMatchIndex() : log().lastIndex();
+    }
+
     /** Returns the replication state of all followers; empty if this node does not lead. */
     public List<PeerProgress> progress(long nowNanos) {
         return transitions.role() instanceof Leader leader ? leader.progress(nowNanos) : List.of();
