@@ -16,8 +16,7 @@ import java.util.Arrays;
  * The snapshots of a witness. They have the index, term and membership of a leader's snapshot, and a mark as content.
  */
 final class WitnessSnapshots {
-    private static final byte[] MARK =
-            "jangada: this snapshot of a witness has no state\n".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] MARK = "jangada witness, empty\n".getBytes(StandardCharsets.UTF_8);
 
     private WitnessSnapshots() {}
 

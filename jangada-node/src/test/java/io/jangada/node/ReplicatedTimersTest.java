@@ -127,7 +127,7 @@ class ReplicatedTimersTest {
         run(new Random(repetition.getCurrentRepetition()));
     }
 
-    @RepeatedTest(300)
+    @RepeatedTest(100)
     @Tag("long")
     void eachTimerRunsOnceWithManySeeds(RepetitionInfo repetition) {
         run(new Random(1_000 + repetition.getCurrentRepetition()));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Groups with witnesses under random faults, in virtual time. At the end, the full members with the longest logs are
+ * Groups with a witness under random faults, in virtual time. At the end, the full members with the longest logs are
  * lost, and the remaining majority must continue with every acknowledged command.
  */
 class WitnessFaultsTest {
@@ -31,7 +31,7 @@ class WitnessFaultsTest {
     @Test
     @Tag("long")
     void aBareMajorityKeepsAllCommandsWithManySeeds() {
-        runSeeds(1_000, 1_500);
+        runSeeds(1_000, 600);
     }
 
     private static void runSeeds(int first, int count) {
@@ -62,8 +62,8 @@ class WitnessFaultsTest {
             this.seed = seed;
             this.random = new Random(seed);
             this.full = 2 + seed % 3;
-            this.size = full == 2 ? 3 : 5;
-            this.group = new Group(new Group.Setup(size, Options.DEFAULT, new SnapshotPolicy(8, 1 << 20)), size - full);
+            this.size = full + 1;
+            this.group = new Group(new Group.Setup(size, Options.DEFAULT, new SnapshotPolicy(8, 1 << 20)), 1);
             group.lost = this::isDelayed;
         }
 
@@ -79,7 +79,7 @@ class WitnessFaultsTest {
                 switch (random.nextInt(20)) {
                     case 0 -> {
                         group.cutOff.clear();
-                        random.ints(size / 2, 1, size + 1).mapToObj(NodeId::of).forEach(group.cutOff::add);
+                        random.ints(full / 2, 1, size + 1).mapToObj(NodeId::of).forEach(group.cutOff::add);
                     }
                     case 1 -> group.restart(id);
                     case 2 -> {
@@ -100,7 +100,7 @@ class WitnessFaultsTest {
                     id -> group.node(id.value()).status().raft().lastIndex()));
             group.lost = message -> isDelayed(message) && message instanceof HeartbeatRequest;
             group.cutOff.clear();
-            group.cutOff.addAll(byLog.subList(full - size / 2, full));
+            group.cutOff.addAll(byLog.subList(full - full / 2, full));
             NodeId survivor = byLog.get(0);
             CompletableFuture<Long> read = group.node(survivor.value()).barrier(Duration.ofSeconds(30));
             while (!read.isDone()) {

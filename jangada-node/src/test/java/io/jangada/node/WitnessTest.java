@@ -92,6 +92,19 @@ class WitnessTest {
     }
 
     @Test
+    void itIsNotReplacedWhileAFullVoterDependsOnItsLog() {
+        group.cutOff.add(second);
+        commitFifty();
+        group.otherMachines.put(NEW, Witness::new);
+        group.add(NEW);
+        CompletableFuture<?> replaced = change(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), WITNESS));
+        assertThat(replaced).isNotDone();
+        group.cutOff.clear();
+        group.pass(2_000);
+        assertThat(replaced).isCompleted();
+    }
+
+    @Test
     void itSendsNoSnapshotToAMemberThatNeedsOne() {
         commitFifty();
         group.cutOff.add(second);
@@ -122,13 +135,13 @@ class WitnessTest {
     }
 
     @Test
-    void witnessesAreNeverAMajority() {
-        String why = "most voters would be witnesses";
+    void theVotersHaveAFullMemberAndAtMostOneWitness() {
+        String why = "at most one witness";
         assertThat(Outcome.failureOf(change(new MembershipStep.Remove(first), new MembershipStep.Demote(second))))
                 .hasMessageContaining(why);
         assertThat(Outcome.failureOf(change(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), second))))
                 .hasMessageContaining(why);
-        assertThatThrownBy(() -> new Group(Group.Setup.of(3), 2)).hasMessageContaining("are witnesses");
+        assertThatThrownBy(() -> new Group(Group.Setup.of(5), 2)).hasMessageContaining("are witnesses");
     }
 
     @Test

@@ -90,7 +90,7 @@ public final class ChangePlan {
         SortedSet<NodeId> afterPromotions = new TreeSet<>(voters);
         afterPromotions.addAll(promotions.keySet());
         afterPromotions.removeAll(promotions.values());
-        if (Membership.hasWitnessMajority(voters, info) || Membership.hasWitnessMajority(afterPromotions, info)) {
+        if (Membership.hasTooManyWitnesses(voters, info) || Membership.hasTooManyWitnesses(afterPromotions, info)) {
             return ChangeRefusal.TOO_MANY_WITNESSES;
         }
         return next().equals(before) ? ChangeRefusal.NOTHING_TO_CHANGE : null;

@@ -63,9 +63,9 @@ public record Membership(
                 throw new IllegalArgumentException("node " + node + " has properties but is not a member");
             }
         }
-        if (hasWitnessMajority(voters, info)) {
-            throw new IllegalArgumentException("most of the voters " + voters
-                    + " are witnesses, which have no state; make at least half of them full members");
+        if (hasTooManyWitnesses(voters, info)) {
+            throw new IllegalArgumentException("too many of the voters " + voters
+                    + " are witnesses, which have no state; use at most one, and at least one full member");
         }
     }
 
@@ -101,13 +101,13 @@ public record Membership(
                 List.copyOf(voters.keySet()), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(voters));
     }
 
-    /** Returns whether the witnesses among these voters are a majority, which no membership allows. */
-    public static boolean hasWitnessMajority(Collection<NodeId> voters, Map<NodeId, MemberInfo> info) {
+    /** Returns whether these voters have several witnesses or only a witness, which no membership allows. */
+    public static boolean hasTooManyWitnesses(Collection<NodeId> voters, Map<NodeId, MemberInfo> info) {
         int witnesses = 0;
         for (NodeId voter : voters) {
             witnesses += info.getOrDefault(voter, MemberInfo.UNKNOWN).isWitness() ? 1 : 0;
         }
-        return witnesses > voters.size() / 2;
+        return witnesses > (voters.size() > 1 ? 1 : 0);
     }
 
     /** Returns whether this node has a vote, be it among the new or the old voters. */

@@ -38,12 +38,14 @@ final class MembershipChanges {
     private final HeartbeatRounds rounds;
     private final SortedMap<NodeId, CatchUp> learners = new TreeMap<>();
     private final long startNanos;
+    private final long startIndex;
 
     MembershipChanges(Context context, Replicator replicator, HeartbeatRounds rounds) {
         this.context = context;
         this.replicator = replicator;
         this.rounds = rounds;
         this.startNanos = context.now();
+        this.startIndex = context.log.lastIndex();
     }
 
     /** Returns whether a change is open: the latest membership is joint or not committed. */
@@ -127,7 +129,7 @@ final class MembershipChanges {
                 return ChangeRefusal.LEARNER_BEHIND;
             }
         }
-        return next.isJoint() && !hasLiveMajority(next) ? ChangeRefusal.WOULD_LOSE_QUORUM : null;
+        return next.isJoint() && !staysAvailable(next) ? ChangeRefusal.WOULD_LOSE_QUORUM : null;
     }
 
     private boolean hasCaughtUp(NodeId learner) {
@@ -138,6 +140,25 @@ final class MembershipChanges {
     /** A learner that was a voter until now needs no measurement first. */
     private boolean hasWholeLog(NodeId learner) {
         return isLive(learner) && replicator.matchIndex(learner) == context.log.lastIndex();
+    }
+
+    private boolean staysAvailable(Membership next) {
+        return hasLiveMajority(next) && !promotesWitnessEarly(next);
+    }
+
+    /**
+     * Returns whether a new witness and the voters that lag would be a majority. The witness may have skipped entries
+     * with a snapshot of this or an earlier leader, so that majority would have no copy of them.
+     */
+    private boolean promotesWitnessEarly(Membership next) {
+        long skipped = Math.max(context.log.snapshotIndex(), startIndex);
+        for (NodeId voter : next.voters()) {
+            if (next.infoOf(voter).isWitness() && !context.membership().isVoter(voter)) {
+                return Quorum.isMajority(
+                        next.leaveJoint(), node -> node.equals(voter) || replicator.matchIndex(node) < skipped);
+            }
+        }
+        return false;
     }
 
     /** Returns whether a majority of the new voters has answered within an election timeout. */
@@ -215,7 +236,7 @@ final class MembershipChanges {
     }
 
     private void promote(ChangePlan plan) {
-        if (plan.refusal() == null && hasLiveMajority(plan.next())) {
+        if (plan.refusal() == null && staysAvailable(plan.next())) {
             append(plan.next());
         }
     }
