@@ -183,6 +183,7 @@ final class NodeLoop<R> implements Worker {
                     executor.persisted(persisted.sequence());
                 }
             } else if (report instanceof Inbox.CoreEvent event) {
+                removal.observe(event.event());
                 step(event.event());
             } else if (report instanceof Inbox.Space measured) {
                 spaceMeasured(measured.space());

@@ -9,6 +9,9 @@ import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Event;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +31,10 @@ final class RemovalCheck {
 
     private final Raft raft;
     private final Consumer<Message> sender;
+
+    /** The peers that have connected and know group identities. Others could answer for another group. */
+    private final Set<NodeId> identified = new HashSet<>();
+
     private boolean wasMember;
     private boolean confirmed;
     private boolean asking;
@@ -52,10 +59,16 @@ final class RemovalCheck {
         }
     }
 
+    void observe(Event event) {
+        if (event instanceof Event.PeerConnected connected && connected.readsIdentity()) {
+            identified.add(connected.peer());
+        }
+    }
+
     /** Asks the members if that is due. Returns the time of the next call. */
     long run(RaftStatus status, long nowNanos) {
-        // Without an identity, the node has never had a leader, or the answer could come from another group.
-        if (!status.leader().isNone() || status.currentMembership().identity() == 0 || isRemoved(status)) {
+        boolean canAsk = !identified.isEmpty() && status.currentMembership().identity() != 0;
+        if (!status.leader().isNone() || !canAsk || isRemoved(status)) {
             return Long.MAX_VALUE;
         }
         if (!asking) {
@@ -64,7 +77,7 @@ final class RemovalCheck {
         } else if (nowNanos - nextQuestionNanos >= 0) {
             nextQuestionNanos = nowNanos + INTERVAL_NANOS;
             for (NodeId member : status.currentMembership().members()) {
-                if (!member.equals(status.self())) {
+                if (identified.contains(member)) {
                     sender.accept(new ReadIndexRequest(status.self(), member, NO_TERM, NO_REQUEST));
                 }
             }

@@ -43,6 +43,7 @@ class RestartAfterRemovalTest {
     private void assertLearnsAfterRestart() {
         long term = leader.status().raft().term();
         LocalNode<String> node = group.restart(id);
+        group.connectAll(true);
         List<NodeEvent> events = new ArrayList<>();
         node.observe(NodeEvent.Removed.class, events::add);
         group.pass(2_500);
@@ -94,6 +95,7 @@ class RestartAfterRemovalTest {
         group.cutOff.addAll(group.membership.members());
         group.cutOff.remove(id);
         LocalNode<String> node = group.restart(added);
+        group.connectAll(true);
         group.pass(3_000);
         assertThat(node.status().removed()).isFalse();
     }
@@ -104,6 +106,7 @@ class RestartAfterRemovalTest {
         group.lost = AppendResponse.class::isInstance;
         assertThat(change(new MembershipStep.Remove(id))).isNotDone();
         LocalNode<String> node = group.restart(id);
+        group.connectAll(true);
         group.pass(3_000);
         assertThat(node.status().raft().currentMembership().isMember(id)).isFalse();
         assertThat(node.status().removed()).isFalse();
