@@ -50,8 +50,13 @@ final class CounterExampleTest {
         List<String> addresses =
                 FreePorts.take(3).stream().map(port -> "127.0.0.1:" + port).toList();
         for (int id = 1; id <= 3; id++) {
-            List<String> command = new ArrayList<>(
-                    List.of(ServerCommand.java(), "-XX:TieredStopAtLevel=1","-cp", classPath, CounterProgram.NAME, Integer.toString(id)));
+            List<String> command = new ArrayList<>(List.of(
+                    ServerCommand.java(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    classPath,
+                    CounterProgram.NAME,
+                    Integer.toString(id)));
             command.addAll(addresses);
             nodes.add(InteractiveProcess.start(command, folder, "counter-" + id + ".log"));
         }
@@ -78,7 +83,9 @@ final class CounterExampleTest {
                 folder, List.of("--module-path", LibraryPath.asText()), List.of(descriptor, CounterProgram.source()));
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of(
-                        ServerCommand.java(),"-XX:TieredStopAtLevel=1",                        "--module-path",
+                        ServerCommand.java(),
+                        "-XX:TieredStopAtLevel=1",
+                        "--module-path",
                         classes + File.pathSeparator + LibraryPath.asText(),
                         "--module",
                         "counter/" + CounterProgram.NAME,

@@ -59,7 +59,8 @@ final class MissingLogTest {
     private String run(String library) {
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of(
-                        ServerCommand.java(),"-XX:TieredStopAtLevel=1",
+                        ServerCommand.java(),
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         CounterProgram.compile(folder) + File.pathSeparator + library,
                         CounterProgram.NAME,

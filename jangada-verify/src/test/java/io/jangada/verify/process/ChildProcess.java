@@ -1,10 +1,9 @@
 package io.jangada.verify.process;
 
-import java.nio.charset.StandardCharsets;
-
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

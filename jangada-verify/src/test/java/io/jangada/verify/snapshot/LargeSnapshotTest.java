@@ -43,7 +43,8 @@ final class LargeSnapshotTest {
         List<String> command = List.of(
                 ServerCommand.java(),
                 "-Xmx" + heapMebibytes + "m",
-                "-XX:+UseSerialGC","-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
                 ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
