@@ -39,6 +39,14 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-transport</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-kv</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-etcd-proto</artifactId>
     </dependency>
     <dependency>
