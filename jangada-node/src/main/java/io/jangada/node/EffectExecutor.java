@@ -25,6 +25,7 @@ final class EffectExecutor<R> {
     private final OpenRequests<R> requests;
     private final DeferredMessages deferred;
     private final CommandStages stages;
+    private final long startIndex;
     /** The last index that has been passed to the applier. */
     private long passedToApplier;
 
@@ -47,6 +48,7 @@ final class EffectExecutor<R> {
         this.requests = requests;
         this.stages = new CommandStages(workers.monitor().meters());
         this.deferred = new DeferredMessages(message -> transport.send(group, message));
+        this.startIndex = startIndex;
         this.passedToApplier = startIndex;
     }
 
@@ -67,9 +69,12 @@ final class EffectExecutor<R> {
         transport.send(group, message);
     }
 
-    /** Returns the number of committed entries that the state machine has not applied. */
+    /**
+     * Returns the number of committed entries that the state machine has not applied. Those in the snapshot of the
+     * start do not count: the node would reject its first commands while it restores even a small state.
+     */
     long unapplied() {
-        return passedToApplier - workers.applier().appliedIndex();
+        return passedToApplier - Math.max(startIndex, workers.applier().appliedIndex());
     }
 
     /** Returns the number of reads that wait in the applier. */

@@ -13,6 +13,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.Promised;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -195,6 +196,30 @@ class RecoveryTest {
         group.elect();
         assertThat(read.join()).containsExactly("a", "b", "c");
         assertThat(group.machine(FIRST).restored).isEqualTo(1);
+    }
+
+    @Test
+    void entriesInTheSnapshotDoNotOverloadARestartedNode() {
+        Group group = new Group(Group.Setup.of(1));
+        LocalNode<String> node = group.elect();
+        for (int batch = 0; batch < 51; batch++) {
+            List<CompletableFuture<String>> results = node.proposeAll(Collections.nCopies(1_000, Group.bytes("a")));
+            group.pass(50);
+            assertThat(results.get(999)).isCompleted();
+        }
+        CompletableFuture<SnapshotMeta> taken = node.takeSnapshot();
+        group.settle();
+        assertThat(taken).isCompleted();
+
+        CompletableFuture<String> first = group.restart(FIRST).propose(Group.bytes("b"));
+        // The loop takes the command before the snapshot is restored.
+        group.node(1).workers().stream()
+                .filter(worker -> worker.roleName().equals("loop"))
+                .forEach(loop -> loop.runOnce(group.nowNanos));
+        group.elect();
+        group.pass(100);
+
+        assertThat(first).isCompletedWithValue("b#51001");
     }
 
     @Test
