@@ -91,12 +91,16 @@ final class SnapshotWriter implements Worker {
                 monitor.meters().each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
                 current.requests().forEach(future -> future.succeed(taken));
             } catch (IOException | RuntimeException | Error e) {
-                LOG.warn(
-                        "could not take a snapshot at index {}; the log keeps its entries until a snapshot succeeds",
-                        current.index(),
-                        e);
-                monitor.observers()
-                        .publish(new NodeEvent.SnapshotFailed(current.index(), NodeId.NONE, String.valueOf(e)));
+                if (abandoned) {
+                    LOG.info("stopped the snapshot at index {}: {}", current.index(), e.getMessage());
+                } else {
+                    LOG.warn(
+                            "could not take a snapshot at index {}; the log keeps its entries until one succeeds",
+                            current.index(),
+                            e);
+                    monitor.observers()
+                            .publish(new NodeEvent.SnapshotFailed(current.index(), NodeId.NONE, String.valueOf(e)));
+                }
                 fail(current, new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), e));
             }
             job.set(null);

@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.SnapshotFailedException;
@@ -11,6 +12,8 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -180,8 +183,11 @@ class SnapshotsTest {
         propose(1);
         CompletableFuture<SnapshotMeta> held = node.takeSnapshot();
         settleWithoutSnapshots();
+        List<NodeEvent> alarms = new ArrayList<>();
+        node.observe(NodeEvent.SnapshotFailed.class, alarms::add);
         ((SnapshotWriter) snapshotWorker()).abandon();
         snapshotWorker().runOnce(group.nowNanos);
+        assertThat(alarms).isEmpty();
         assertThat(Outcome.failureOf(held))
                 .isInstanceOf(SnapshotFailedException.class)
                 .hasMessageContaining("closed");
