@@ -97,6 +97,8 @@ final class SoakGroup implements AutoCloseable {
     void replace(int slot) throws IOException {
         NodeId previous = member(slot).id();
         Member next = start(NodeId.of(++lastId), FreeAddresses.take(1).get(0), Membership.NONE);
+        CompletableFuture<NodeEvent> removed = new CompletableFuture<>();
+        Observation unused = member(slot).node().observe(NodeEvent.Removed.class, removed::complete);
         RaftNode<Integer> node = member(0).node();
         MembershipChange change =
                 MembershipChange.of(new MembershipStep.Replace(next.id(), MemberInfo.at(next.address()), previous));
@@ -109,6 +111,7 @@ final class SoakGroup implements AutoCloseable {
                     ? CompletableFuture.completedFuture(current)
                     : node.changeMembership(current.membership().isLearner(next.id()) ? rest : change, TIMEOUT);
         }));
+        complete(() -> removed);
         stop(slot);
         members.set(slot, next);
         delete(folderOf(previous));
