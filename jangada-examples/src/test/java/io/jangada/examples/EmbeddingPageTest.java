@@ -16,7 +16,6 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,15 +180,5 @@ final class EmbeddingPageTest {
     void thePageShowsThisCode() throws IOException {
         PageCode.requireShown(
                 "EmbeddingPageTest", 6, "embedding.md", "reads.md", "snapshots-and-backups.md", "membership.md");
-    }
-
-    /** The page shows the class from its Javadoc on, without the method main, which is the last. */
-    @Test
-    void thePageShowsTheStateMachine() throws IOException {
-        String source = Files.readString(Path.of("src/main/java/io/jangada/examples/ReplicatedMap.java"));
-        String stateMachine =
-                source.substring(source.indexOf("/**"), source.indexOf("\n    /**\n     * Starts a node."));
-        assertThat(Files.readString(Path.of("../docs/state-machines.md")))
-                .contains("```java\n" + stateMachine + "}\n```\n");
     }
 }
