@@ -6,6 +6,7 @@ import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -110,7 +111,8 @@ class JangadaMetricsTest {
         new JangadaMetrics(node).bindTo(registry);
         String other = node == nodes.get(0) ? "2" : "1";
         assertThat(get(added).getId().getTag("member")).isEqualTo(other);
-        assertThat(gauge("jangada.member.unheard")).isBetween(0.0, 30.0);
+        // The registry reports a meter before a search can find it.
+        assertThat(((Gauge) get(added)).value()).isBetween(0.0, 30.0);
     }
 
     @Test
