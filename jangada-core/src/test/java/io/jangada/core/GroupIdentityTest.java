@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A group has a random number that never changes, so that its members detect nodes of other groups. */
 class GroupIdentityTest {
     private static final long FOLDER = 0x111;
+    private static final long ALL_FOLDERS = 0x666;
 
     private static Membership membership(Core core) {
         return core.raft.status().currentMembership();
@@ -34,7 +35,23 @@ class GroupIdentityTest {
         core.receive(AppendResponse.matched(A, Core.ME, 5, 5));
         core.step(new Event.PeerConnected(B, 0x333, true));
         core.timeOut();
-        assertThat(membership(core).identity()).isEqualTo(FOLDER);
+        assertThat(membership(core).identity()).isEqualTo(ALL_FOLDERS);
+    }
+
+    /** A leader can crash before it has sent the identity. With another identity, the group would refuse it. */
+    @Test
+    void allLeadersOfAGroupChooseTheSameIdentity() {
+        assertThat(chosenBy(0x111, 0x222, 0x333))
+                .isEqualTo(chosenBy(0x222, 0x111, 0x333))
+                .isNotIn(0L, 0x111L, chosenBy(0x111, 0x222, 0x444));
+    }
+
+    private static long chosenBy(long leaderFolder, long secondFolder, long thirdFolder) {
+        Core core = Core.settledLeaderOfFolder(leaderFolder);
+        core.step(new Event.PeerConnected(A, secondFolder, true));
+        core.step(new Event.PeerConnected(B, thirdFolder, true));
+        core.timeOut();
+        return membership(core).identity();
     }
 
     /** A node that runs alone for a moment only must not be able to join another group later. */
@@ -59,14 +76,14 @@ class GroupIdentityTest {
         MembershipStep step = new MembershipStep.Describe(B, MemberInfo.at("elsewhere"));
         core.step(new Event.ChangeMembership(1, MembershipChange.of(step)));
         assertThat(membership(core).infoOf(B).address()).isEqualTo("elsewhere");
-        assertThat(membership(core).identity()).isEqualTo(FOLDER);
+        assertThat(membership(core).identity()).isEqualTo(ALL_FOLDERS);
         assertThat(new Membership(
                                 membership(core).voters(),
                                 membership(core).learners(),
                                 membership(core).voters(),
                                 membership(core).promotions(),
                                 membership(core).info(),
-                                FOLDER)
+                                ALL_FOLDERS)
                         .leaveJoint())
                 .isEqualTo(membership(core));
     }

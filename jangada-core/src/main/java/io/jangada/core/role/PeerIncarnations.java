@@ -97,7 +97,7 @@ final class PeerIncarnations {
         Set<NodeId> others = new HashSet<>(membership.members());
         others.remove(self);
         boolean canSetIdentity = membership.identity() == 0 && readIdentities.containsAll(others);
-        long identity = canSetIdentity ? ownIncarnation : membership.identity();
+        long identity = canSetIdentity && ownIncarnation != 0 ? identityOf(info) : membership.identity();
         return new Membership(
                 membership.voters(),
                 membership.learners(),
@@ -105,5 +105,17 @@ final class PeerIncarnations {
                 membership.promotions(),
                 info,
                 identity);
+    }
+
+    /**
+     * Returns a number that does not depend on the leader. A leader can crash before it has sent the identity, and the
+     * others would refuse its connections if they had chosen another one.
+     */
+    private static long identityOf(Map<NodeId, MemberInfo> members) {
+        long sum = 0;
+        for (MemberInfo member : members.values()) {
+            sum += member.incarnation();
+        }
+        return sum;
     }
 }
