@@ -325,7 +325,7 @@
               <jangada.long>${jangada.long}</jangada.long>
               <jangada.password.rounds>5000</jangada.password.rounds>
             </systemPropertyVariables>
-            <argLine>-Xmx1g -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true ${jangada.test.jit} ${jangada.test.args}</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true ${jangada.test.jit} ${jangada.test.args}</argLine>
             <includes>
               <include>**/*Test.java</include>
             </includes>

@@ -24,8 +24,8 @@ import java.util.TreeSet;
  * @param promotions the learners that become voters as soon as they have caught up, each with the voter that it
  *     replaces, or {@link NodeId#NONE}
  * @param info the properties of the members; a missing member has {@link MemberInfo#UNKNOWN}
- * @param identity a random number that distinguishes this group from others with the same configuration. It is the
- *     sum of the incarnations of the first members, and never changes; 0 while the group has none
+ * @param identity a random number that distinguishes this group from others with the same configuration. It is the sum
+ *     of the incarnations of the first members, and never changes; 0 while the group has none
  */
 public record Membership(
         List<NodeId> voters,

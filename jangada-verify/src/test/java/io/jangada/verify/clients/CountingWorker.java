@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  */
 final class CountingWorker implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final long PAUSE_NANOS = 100_000_000;
+    private static final long PAUSE_NANOS = 250_000_000;
     private static final int PROGRESS = 3;
 
     private final CompletableFuture<List<String>> held = new CompletableFuture<>();

@@ -26,7 +26,7 @@ final class Workload implements AutoCloseable {
     static final int KEYS_PER_ROUND = 8;
 
     private static final long SEED = 1;
-    private static final long PAUSE_NANOS = 20_000_000;
+    private static final long PAUSE_NANOS = Boolean.getBoolean("jangada.long") ? 20_000_000 : 80_000_000;
     private static final long PAUSE_AFTER_FAILURE_NANOS = 100_000_000;
 
     private final MemberChannels channels;

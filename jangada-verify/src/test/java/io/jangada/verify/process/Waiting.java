@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /** Waits for conditions in other processes. Tests may poll only here, because another process cannot notify them. */
 public final class Waiting {
-    private static final long PAUSE_NANOS = 20_000_000;
+    private static final long PAUSE_NANOS = 50_000_000;
 
     private Waiting() {}
 
