@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
@@ -88,6 +89,20 @@ class CounterClusterTest {
             Counter counter = counters.get(i);
             assertThat(get(nodes.get(i).read(() -> counter.value))).isEqualTo(30);
         }
+    }
+
+    @Test
+    void aListenerGetsTheTrafficOfTheTransport() throws Exception {
+        CompletableFuture<List<Long>> totals = new CompletableFuture<>();
+        get(nodes.get(0).propose(add(1)));
+        get(nodes.get(0).propose(add(1)));
+        nodes.get(0).addMetricsListener(new MetricsListener() {
+            @Override
+            public void trafficMeasured(long sentBytes, long receivedBytes, long dropped, long decodingNanos) {
+                totals.complete(List.of(sentBytes, receivedBytes, decodingNanos));
+            }
+        });
+        assertThat(get(totals)).allMatch(total -> total > 0);
     }
 
     @Test

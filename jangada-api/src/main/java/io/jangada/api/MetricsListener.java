@@ -70,6 +70,23 @@ public interface MetricsListener {
     default void loopWorked(long nanos) {}
 
     /**
+     * The node has handled a message of another node, without the write that it may need. Called by the event loop of
+     * the node.
+     *
+     * @param type the name of the message, such as {@code AppendRequest}
+     */
+    default void messageHandled(String type, long nanos) {}
+
+    /**
+     * Reports the totals of the transport since its start, once a second. Called by the event loop of the node, if it
+     * has a TCP transport of its own.
+     *
+     * @param droppedMessages the messages that were not sent, for example without a connection
+     * @param decodingNanos the time to decode and queue the received messages
+     */
+    default void trafficMeasured(long sentBytes, long receivedBytes, long droppedMessages, long decodingNanos) {}
+
+    /**
      * Reports the fill of the queues, once a second. Called by the event loop of the node. If a limit is reached, the
      * node rejects commands with an {@link io.jangada.api.error.OverloadedException}.
      *

@@ -22,6 +22,7 @@ final class NodeMeters implements MetricsListener {
     private final CommandMeters commands;
     private final StorageMeters storage;
     private final MemberGauges members;
+    private final NetworkMeters network;
     private final Timer loop;
     private final Timer leaderless;
     private final Counter reads;
@@ -63,6 +64,7 @@ final class NodeMeters implements MetricsListener {
                 registry.timer("jangada.snapshot.taken", "Time to write a snapshot"),
                 registry.timer("jangada.snapshot.restored", "Time to restore a snapshot"));
         this.members = new MemberGauges(node, registry);
+        this.network = new NetworkMeters(registry);
         this.loop = registry.timer("jangada.loop", "Working time of the event loop");
         this.leaderless = registry.timer("jangada.leaderless", "Time from the last contact with a leader to the next");
         this.reads = registry.counter("jangada.reads", Tags.empty(), "Reads that needed the leader");
@@ -130,6 +132,16 @@ final class NodeMeters implements MetricsListener {
     public void entriesApplied(long entries, long nanos) {
         storage.applied().record((double) entries);
         storage.apply().record(nanos, NANOSECONDS);
+    }
+
+    @Override
+    public void messageHandled(String type, long nanos) {
+        network.handled(type, nanos);
+    }
+
+    @Override
+    public void trafficMeasured(long sentBytes, long receivedBytes, long droppedMessages, long decodingNanos) {
+        network.measured(new NetworkMeters.Traffic(sentBytes, receivedBytes, droppedMessages, decodingNanos));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.jangada.micrometer;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,7 +32,23 @@ final class TaggedRegistry {
     }
 
     Timer timer(String name, String description) {
-        return keep(Timer.builder(name).description(description).tags(tags).register(registry));
+        return timer(name, Tags.empty(), description);
+    }
+
+    Timer timer(String name, Tags more, String description) {
+        return keep(Timer.builder(name)
+                .description(description)
+                .tags(tags.and(more))
+                .register(registry));
+    }
+
+    /** Adds a counter that reads its value. */
+    void total(String name, String unit, String description, Supplier<Number> value) {
+        keep(FunctionCounter.builder(name, this, unused -> value.get().doubleValue())
+                .baseUnit(unit)
+                .description(description)
+                .tags(tags)
+                .register(registry));
     }
 
     /** Creates a timer with 17 buckets, whose limits double from 125 microseconds to about 8 seconds. */

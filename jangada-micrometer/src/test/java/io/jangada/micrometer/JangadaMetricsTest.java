@@ -88,6 +88,11 @@ class JangadaMetricsTest {
                     .isBetween(1L, 12L);
         }
         assertThat(registry.get("jangada.log.bytes").summary().totalAmount()).isGreaterThan(1_000);
+        assertThat(registry.get("jangada.messages")
+                        .tag("type", "AppendResponse")
+                        .timer()
+                        .count())
+                .isGreaterThanOrEqualTo(9);
         assertThat(gauge("jangada.leader")).isEqualTo(1);
         assertThat(gauge("jangada.members")).isEqualTo(2);
         assertThat(gauge("jangada.log.applied")).isEqualTo((double) last);
@@ -113,6 +118,17 @@ class JangadaMetricsTest {
         assertThat(get(added).getId().getTag("member")).isEqualTo(other);
         // The registry reports a meter before a search can find it.
         assertThat(((Gauge) get(added)).value()).isBetween(0.0, 30.0);
+    }
+
+    @Test
+    void theTrafficHasCounters() {
+        NodeMeters meters = new NodeMeters(nodes.get(0), new TaggedRegistry(registry, Tags.empty()));
+        meters.trafficMeasured(1, 2, 3, 4_000_000_000L);
+        assertThat(List.of("sent", "received", "dropped", "decoding"))
+                .map(name ->
+                        registry.get("jangada.net." + name).functionCounter().count())
+                .containsExactly(1.0, 2.0, 3.0, 4.0);
+        meters.remove();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.MetricsListener;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.Message;
@@ -80,6 +81,10 @@ final class EffectExecutor<R> {
     /** Returns the number of reads that wait in the applier. */
     int readsAtApplier() {
         return workers.applier().waitingReads();
+    }
+
+    void reportTraffic(MetricsListener listener) {
+        transport.reportTraffic(listener);
     }
 
     CommandStages stages() {

@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.message.Message;
 import io.jangada.core.model.PeerProgress;
 import java.util.List;
 
@@ -25,6 +26,13 @@ final class LoopMeter {
         this.nextNanos = meters.nanoTime();
     }
 
+    void messageHandled(Message message, long startNanos) {
+        if (meters.isOn()) {
+            long nanos = meters.nanoTime() - startNanos;
+            meters.each(listener -> listener.messageHandled(message.getClass().getSimpleName(), nanos));
+        }
+    }
+
     /** @param members the progress of the other members; empty if this node does not lead */
     void turnEnded(RaftStatus status, List<PeerProgress> members, long startNanos, long endNanos) {
         if (!meters.isOn()) {
@@ -38,6 +46,7 @@ final class LoopMeter {
             long unapplied = executor.unapplied();
             meters.each(listener ->
                     listener.queuesMeasured(open, config.inboxCapacity(), unapplied, config.maxUnappliedEntries()));
+            meters.each(executor::reportTraffic);
             members.forEach(member -> measure(member, status.lastIndex()));
         }
     }

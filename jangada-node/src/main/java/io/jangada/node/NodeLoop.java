@@ -235,6 +235,7 @@ final class NodeLoop<R> implements Worker {
             long nowNanos = clock.nanoTime();
             raft.receive(message, nowNanos, effects);
             carryOut(nowNanos);
+            meter.messageHandled(message, nowNanos);
             reports.received(message, raftStatus, nowNanos);
         }
     }

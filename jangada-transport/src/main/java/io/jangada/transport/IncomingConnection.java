@@ -173,6 +173,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
 
     private void readFrames(FrameDecoder decoder, ByteBuf in) throws MalformedFrameException {
         int maxFrameBytes = context.config().limits().maxFrameBytes();
+        long startNanos = System.nanoTime();
         long messages = 0;
         long bytes = 0;
         try {
@@ -193,6 +194,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
             }
             context.counters().receivedMessages.add(messages);
             context.counters().receivedBytes.add(bytes);
+            context.receivers().decodingNanos.add(System.nanoTime() - startNanos);
         }
     }
 

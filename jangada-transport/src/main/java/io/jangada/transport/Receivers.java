@@ -8,6 +8,7 @@ import io.jangada.transport.wire.Frame;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,9 @@ final class Receivers {
     private final Map<GroupId, MessageReceiver> byGroup = new ConcurrentHashMap<>();
     private final Counters counters;
     private final LogThrottle throttle;
+
+    /** The time that all connections have needed to decode and deliver messages. */
+    final LongAdder decodingNanos = new LongAdder();
 
     Receivers(Counters counters, LogThrottle throttle) {
         this.counters = counters;

@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.MetricsListener;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
@@ -109,6 +110,17 @@ public final class TcpTransport implements Transport {
     /** Returns the counters since the start. */
     public TransportStats stats() {
         return context.counters().snapshot();
+    }
+
+    @Override
+    public void reportTraffic(MetricsListener listener) {
+        TransportStats total = stats();
+        long dropped = total.droppedNotConnected() + total.droppedQueueFull() + total.droppedTooLarge();
+        listener.trafficMeasured(
+                total.sentBytes(),
+                total.receivedBytes(),
+                dropped,
+                context.receivers().decodingNanos.sum());
     }
 
     /** Registers the receiver of a group, and reports to it all peers that are already connected. */

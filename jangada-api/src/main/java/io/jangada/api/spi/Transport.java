@@ -1,6 +1,7 @@
 package io.jangada.api.spi;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.MetricsListener;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 
@@ -38,6 +39,9 @@ public interface Transport extends AutoCloseable {
      * </ul>
      */
     void members(GroupId group, Membership membership);
+
+    /** Calls {@link MetricsListener#trafficMeasured} if this transport counts its traffic. Must not block. */
+    default void reportTraffic(MetricsListener listener) {}
 
     /** Closes all connections. */
     @Override
