@@ -2,17 +2,19 @@ package io.jangada.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.port.PortCheck;
 import io.jangada.server.run.StartException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,10 +78,17 @@ class DevClusterTest {
         }
     }
 
-    /** Returns a free port. The next ones are most likely free too, because the system distributes ports at random. */
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    /** Returns the first of many free ports, below those that the system gives to outgoing connections. */
+    private static int freePort() {
+        return ThreadLocalRandom.current()
+                .ints(10_000, 32_000)
+                .filter(first -> IntStream.range(first, first + 30).allMatch(DevClusterTest::isFree))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isFree(int port) {
+        return PortCheck.problem(new HttpUrl(false, "127.0.0.1", port), "--base-port")
+                .isEmpty();
     }
 }
