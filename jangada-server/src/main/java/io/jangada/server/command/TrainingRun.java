@@ -1,12 +1,19 @@
 package io.jangada.server.command;
 
 import com.google.protobuf.ByteString;
+import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.KVGrpc;
+import io.jangada.etcd.rpc.MaintenanceGrpc;
+import io.jangada.etcd.rpc.MemberListRequest;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.server.client.Endpoint;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.run.JangadaServer;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -24,7 +31,7 @@ public final class TrainingRun {
     private TrainingRun() {}
 
     /** Runs the server with its data in the folder {@code args[0]}, which should not exist. */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException {
         ServerMain.prepare();
         CommandLine line = ServerMain.commandLine();
         line.parseArgs(
@@ -37,11 +44,19 @@ public final class TrainingRun {
         ProcessExit exit = new ProcessExit();
         try (JangadaServer server = JangadaServer.start(
                 ConfigReader.read(null, SettingFlags.of(line), Map.of()), new EventPrinter(null, exit))) {
-            KVGrpc.KVBlockingStub client = Endpoint.parse("127.0.0.1:" + server.clientPort(), Duration.ofSeconds(20))
-                    .kv();
+            String address = "127.0.0.1:" + server.clientPort();
+            KVGrpc.KVBlockingStub client =
+                    Endpoint.parse(address, Duration.ofSeconds(20)).kv();
             ByteString key = ByteString.copyFromUtf8("key");
             client.put(PutRequest.newBuilder().setKey(key).setValue(key).build());
             client.range(RangeRequest.newBuilder().setKey(key).build());
+            MaintenanceGrpc.newBlockingStub(client.getChannel()).status(StatusRequest.getDefaultInstance());
+            ClusterGrpc.newBlockingStub(client.getChannel()).memberList(MemberListRequest.getDefaultInstance());
+            URI.create("http://" + address + "/version")
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY)
+                    .getInputStream()
+                    .close();
         }
         System.exit(ExitCode.OK);
     }
