@@ -81,8 +81,7 @@
     <!-- The JVMs that run the test classes of a module side by side. -->
     <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
-    <!-- Tests run for seconds, in which the optimizing compiler would use more time than it saves. -->
-    <jangada.test.jit>-XX:TieredStopAtLevel=1</jangada.test.jit>
+    <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options"</jangada.test.jit>
     <!-- Type and null checks. They take longer than the compilation itself, so only the profile `long` checks tests too. -->
     <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF</jangada.checks>
     <jangada.test.checks>-parameters</jangada.test.checks>

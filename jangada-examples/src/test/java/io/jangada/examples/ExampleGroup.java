@@ -44,7 +44,7 @@ final class ExampleGroup implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
                 "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
+                "@" + Path.of("../config/short-runs.options").toAbsolutePath(),
                 "-cp",
                 classPath,
                 program.getName(),

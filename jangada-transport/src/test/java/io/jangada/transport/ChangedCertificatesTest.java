@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangedCertificatesTest {
     private static final GroupId GROUP = GroupId.FIRST;
     private static final List<NodeId> NODES = List.of(N1, N2, N3);
+    private static final int MESSAGES = Boolean.getBoolean("jangada.long") ? 1_000 : 50;
     private static final String HOST = "127.0.0.1";
 
     @RegisterExtension
@@ -80,7 +81,7 @@ class ChangedCertificatesTest {
     private void exchange() throws Exception {
         for (NodeId from : NODES) {
             for (NodeId to : NODES) {
-                for (int i = 0; !from.equals(to) && i < 1_000; i++) {
+                for (int i = 0; !from.equals(to) && i < MESSAGES; i++) {
                     HeartbeatRequest message = new HeartbeatRequest(from, to, 1, ++round, 0);
                     of(transports, from).send(GROUP, message);
                     assertThat(of(receivers, to).nextMessage()).isEqualTo(message);

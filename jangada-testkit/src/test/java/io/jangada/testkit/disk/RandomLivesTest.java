@@ -30,14 +30,14 @@ class RandomLivesTest {
     }
 
     @Test
-    void oneThousandRuns() throws IOException {
-        run(1, 1_000);
+    void firstRuns() throws IOException {
+        run(1, 300);
     }
 
     @Test
     @Tag("long")
-    void fourThousandMoreRuns() throws IOException {
-        run(1_001, 4_000);
+    void thousandsOfRuns() throws IOException {
+        run(301, 4_700);
     }
 
     private static void run(long first, int count) throws IOException {

@@ -22,10 +22,10 @@ class DecayTest {
 
     /** Runs the first seeds, or the seed in {@code -Ddecay.seed} with a trace. */
     @Test
-    void sixtySeeds() throws Exception {
+    void firstSeeds() throws Exception {
         Long seed = Long.getLong("decay.seed");
         if (seed == null) {
-            runSeeds(1, 60);
+            runSeeds(1, 25);
         } else {
             replay(seed);
         }
@@ -34,7 +34,7 @@ class DecayTest {
     @Test
     @Tag("long")
     void moreSeeds() throws Exception {
-        runSeeds(61, 240);
+        runSeeds(26, 275);
     }
 
     /**
@@ -94,13 +94,13 @@ class DecayTest {
 
     @Test
     void theSameSeedGivesTheSameRunToTheLastEvent() {
-        compareTwoRuns(1, 3);
+        compareTwoRuns(1, 1);
     }
 
     @Test
     @Tag("long")
     void moreSeedsGiveTheSameRunToTheLastEvent() {
-        compareTwoRuns(4, 10);
+        compareTwoRuns(2, 10);
     }
 
     private static void compareTwoRuns(long first, long last) {

@@ -20,10 +20,10 @@ class SimulationTest {
 
     /** Runs the first seeds, or the seed in {@code -Dsim.seed} with a trace. */
     @Test
-    void oneHundredSeeds() throws Exception {
+    void firstSeeds() throws Exception {
         Long seed = Long.getLong("sim.seed");
         if (seed == null) {
-            runSeeds(1, 100);
+            runSeeds(1, 60);
         } else {
             replay(seed);
         }
@@ -31,8 +31,8 @@ class SimulationTest {
 
     @Test
     @Tag("long")
-    void fourHundredMoreSeeds() throws Exception {
-        runSeeds(101, 400);
+    void moreSeeds() throws Exception {
+        runSeeds(61, 440);
     }
 
     /** Uses new seeds in each run, and prints the first one. {@code -Dsim.from} repeats them. */
@@ -71,7 +71,7 @@ class SimulationTest {
 
     @Test
     void theSameSeedGivesTheSameRunToTheLastEvent() {
-        compareTwoRuns(1, 5);
+        compareTwoRuns(1, 2);
         assertThat(Simulation.run(1, LocalNodeProcess::start).traceHash())
                 .isNotEqualTo(Simulation.run(2, LocalNodeProcess::start).traceHash());
     }
@@ -79,7 +79,7 @@ class SimulationTest {
     @Test
     @Tag("long")
     void moreSeedsGiveTheSameRunToTheLastEvent() {
-        compareTwoRuns(6, 20);
+        compareTwoRuns(3, 20);
     }
 
     private static void compareTwoRuns(long first, long last) {

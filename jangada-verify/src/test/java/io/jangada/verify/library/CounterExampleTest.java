@@ -52,7 +52,7 @@ final class CounterExampleTest {
         for (int id = 1; id <= 3; id++) {
             List<String> command = new ArrayList<>(List.of(
                     ServerCommand.java(),
-                    "-XX:TieredStopAtLevel=1",
+                    ServerCommand.SHORT_RUN,
                     "-cp",
                     classPath,
                     CounterProgram.NAME,
@@ -84,7 +84,7 @@ final class CounterExampleTest {
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of(
                         ServerCommand.java(),
-                        "-XX:TieredStopAtLevel=1",
+                        ServerCommand.SHORT_RUN,
                         "--module-path",
                         classes + File.pathSeparator + LibraryPath.asText(),
                         "--module",

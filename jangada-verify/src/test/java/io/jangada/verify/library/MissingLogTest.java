@@ -60,7 +60,7 @@ final class MissingLogTest {
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of(
                         ServerCommand.java(),
-                        "-XX:TieredStopAtLevel=1",
+                        ServerCommand.SHORT_RUN,
                         "-cp",
                         CounterProgram.compile(folder) + File.pathSeparator + library,
                         CounterProgram.NAME,

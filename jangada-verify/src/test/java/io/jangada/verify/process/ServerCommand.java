@@ -1,5 +1,6 @@
 package io.jangada.verify.process;
 
+import io.jangada.verify.SourceTree;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,9 @@ import java.util.Optional;
 
 /** Builds the commands that start servers and clients, with the Java of the tests and the jars of this build. */
 public final class ServerCommand {
+    /** The Java options for a process that runs for seconds. */
+    public static final String SHORT_RUN = "@" + SourceTree.root().resolve("config/short-runs.options");
+
     private static final String SERVER_MAIN = "io.jangada.server.command.ServerMain";
     private static final String CLI_MAIN = "io.jangada.cli.Main";
 
@@ -20,8 +24,7 @@ public final class ServerCommand {
      * would use most of the CPU, because the tests start hundreds of servers that run for seconds.
      */
     static List<String> server(List<String> javaOptions, List<String> flags) {
-        List<String> command =
-                new ArrayList<>(List.of(java(), "-Xms64m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        List<String> command = new ArrayList<>(List.of(java(), "-Xms64m", "-Xmx512m", "-XX:+UseSerialGC", SHORT_RUN));
         command.addAll(ClassArchive.serverOptions());
         command.addAll(javaOptions);
         String classPath = packagedServer().map(Path::toString).orElseGet(ServerCommand::testClassPath);
@@ -33,8 +36,7 @@ public final class ServerCommand {
     /** Returns the command of {@code jangada} with these arguments, for tests that need a process of its own. */
     public static List<String> jangada(String... words) {
         String classPath = packaged("cli").map(Path::toString).orElseGet(ServerCommand::testClassPath);
-        List<String> command =
-                new ArrayList<>(List.of(java(), "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        List<String> command = new ArrayList<>(List.of(java(), "-Xmx128m", "-XX:+UseSerialGC", SHORT_RUN));
         command.addAll(List.of("-cp", classPath, CLI_MAIN));
         command.addAll(List.of(words));
         return command;

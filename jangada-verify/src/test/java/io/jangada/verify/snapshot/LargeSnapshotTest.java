@@ -44,7 +44,7 @@ final class LargeSnapshotTest {
                 ServerCommand.java(),
                 "-Xmx" + heapMebibytes + "m",
                 "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
+                ServerCommand.SHORT_RUN,
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
                 ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
