@@ -68,7 +68,8 @@ final class CallWatchdog {
             Seen previous = seen.get(call.thread());
             boolean blocks = previous != null && previous.call().equals(call);
             // The applier waits during a search, so a search in each check would slow it down.
-            if (blocks || nowNanos - nextSearchNanos >= 0) {
+            // Only the second check in a row shows whether one call blocks or many are slow.
+            if (blocks || (previous != null && nowNanos - nextSearchNanos >= 0)) {
                 nextSearchNanos = nowNanos + IDLE_INTERVAL_NANOS;
                 applier.relieve(request -> {
                     if (nowNanos - request.deadlineNanos >= 0) {
