@@ -189,8 +189,9 @@ class WatchServiceTest {
         received.next(2);
         put("a", "1");
         delete("a");
+        List<WatchResponse> responses = new ArrayList<>(received.next(2));
         put("a", "2");
-        List<WatchResponse> responses = received.next(3);
+        responses.add(received.next());
         assertThat(responses.stream()
                         .filter(response -> response.getWatchId() == 0)
                         .flatMap(response -> texts(response).stream()))

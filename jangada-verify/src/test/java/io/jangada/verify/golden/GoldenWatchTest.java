@@ -67,8 +67,10 @@ final class GoldenWatchTest extends GoldenKvAnswers {
         put("a", "0");
         assertThat(create(all())).isZero();
         long first = putAt("a", "1");
+        // A member that lags may send several revisions in one response.
+        WatchResponse put = received.next();
         delete(deleting("a"));
-        List<WatchResponse> responses = received.next(2);
+        List<WatchResponse> responses = List.of(put, received.next());
         assertThat(described(responses.get(0))).containsExactly("PUT a1");
         assertThat(responses.get(0).getHeader().getRevision()).isEqualTo(first);
         assertThat(described(responses.get(1))).containsExactly("DELETE a");
@@ -150,12 +152,11 @@ final class GoldenWatchTest extends GoldenKvAnswers {
         put("a", "1");
         create(all().setPrevKv(true));
         put("a", "2");
+        assertThat(received.next().getEvents(0).getPrevKv().getValue()).isEqualTo(utf8("1"));
         put("new", "1");
+        assertThat(received.next().getEvents(0).hasPrevKv()).isFalse();
         delete(deleting("a"));
-        List<WatchResponse> responses = received.next(3);
-        assertThat(responses.get(0).getEvents(0).getPrevKv().getValue()).isEqualTo(utf8("1"));
-        assertThat(responses.get(1).getEvents(0).hasPrevKv()).isFalse();
-        assertThat(responses.get(2).getEvents(0).getPrevKv().getValue()).isEqualTo(utf8("2"));
+        assertThat(received.next().getEvents(0).getPrevKv().getValue()).isEqualTo(utf8("2"));
     }
 
     @Test
