@@ -17,7 +17,7 @@
     <!-- A program without an API. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Many tests wait for servers. -->
-    <jangada.test.forks>2</jangada.test.forks>
+    <jangada.test.forks>3</jangada.test.forks>
     <jangada.test.args>-Dlogback.configurationFile=io/jangada/server/logback.xml</jangada.test.args>
   </properties>
 

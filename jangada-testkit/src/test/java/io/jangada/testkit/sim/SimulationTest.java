@@ -23,7 +23,7 @@ class SimulationTest {
     void firstSeeds() throws Exception {
         Long seed = Long.getLong("sim.seed");
         if (seed == null) {
-            runSeeds(1, 60);
+            runSeeds(1, 100);
         } else {
             replay(seed);
         }
@@ -32,7 +32,7 @@ class SimulationTest {
     @Test
     @Tag("long")
     void moreSeeds() throws Exception {
-        runSeeds(61, 440);
+        runSeeds(101, 400);
     }
 
     /** Uses new seeds in each run, and prints the first one. {@code -Dsim.from} repeats them. */

@@ -26,6 +26,7 @@ public final class ServerCommand {
     static List<String> server(List<String> javaOptions, List<String> flags) {
         List<String> command = new ArrayList<>(List.of(java(), "-Xms64m", "-Xmx512m", "-XX:+UseSerialGC", SHORT_RUN));
         command.addAll(ClassArchive.serverOptions());
+        command.add(ExtractedLibrary.OPTION);
         command.addAll(javaOptions);
         String classPath = packagedServer().map(Path::toString).orElseGet(ServerCommand::testClassPath);
         command.addAll(List.of("-cp", classPath, SERVER_MAIN));

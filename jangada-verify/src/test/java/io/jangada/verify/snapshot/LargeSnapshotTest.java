@@ -44,7 +44,6 @@ final class LargeSnapshotTest {
                 ServerCommand.java(),
                 "-Xmx" + heapMebibytes + "m",
                 "-XX:+UseSerialGC",
-                ServerCommand.SHORT_RUN,
                 "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
                 ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
