@@ -59,7 +59,10 @@ record StoreFolder(Path folder) {
     }
 
     Path database(long number) {
-        return folder.resolve(number == UNFINISHED ? RESTORING : String.format(Locale.ROOT, PREFIX + "%08d", number));
+        // String.format would load locales, which delays the start.
+        String digits = Long.toString(number);
+        String name = PREFIX + "0".repeat(Math.max(0, 8 - digits.length())) + digits;
+        return folder.resolve(number == UNFINISHED ? RESTORING : name);
     }
 
     /** Returns the highest number of a database; 1 in an empty folder. */

@@ -56,6 +56,11 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
         return new Meta(index, term > 0 ? term : appliedTerm, term > 0, revision, compactRevision);
     }
 
+    /** Returns whether nothing was applied. The first call of the generated {@code equals} would delay the start. */
+    boolean isEmpty() {
+        return Arrays.equals(encode(), EMPTY.encode()) && !exactTerm;
+    }
+
     /** Returns the same applied entry with other revisions. */
     Meta revised(long newRevision, long newCompactRevision) {
         return new Meta(appliedIndex, appliedTerm, exactTerm, newRevision, newCompactRevision);

@@ -27,7 +27,7 @@ public final class Views {
         this.engine = engine;
         Meta meta = Meta.load(engine);
         PartialChanges.revert(engine, this, meta);
-        if (meta.equals(Meta.EMPTY)) {
+        if (meta.isEmpty()) {
             Batch first = new Batch();
             first.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.FORMAT_VERSION));
             first.put(RecordKeys.META, meta.encode());
