@@ -22,6 +22,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -203,6 +204,16 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
             pinged = true;
             ChannelFuture unused = encoder().writePing(channel, false, 0, channel.newPromise());
             flushSoon();
+        }
+    }
+
+    /** A lost connection is no reason for a warning. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) throws Exception {
+        if (cause instanceof IOException) {
+            closeNow();
+        } else {
+            super.exceptionCaught(channel, cause);
         }
     }
 
