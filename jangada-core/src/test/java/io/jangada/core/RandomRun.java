@@ -137,7 +137,7 @@ abstract class RandomRun {
         group.propose(leader);
         group.pass(300);
         require(group.committed().size() == before + 1, "the new command is not committed");
-        Membership membership = leader.status().membership().membership();
+        Membership membership = leader.status().currentMembership();
         require(!membership.isJoint() && membership.promotions().isEmpty(), "a membership change is not finished");
         for (NodeId member : membership.members()) {
             CoreNode node = group.node(member.value());

@@ -133,7 +133,7 @@ final class Commands {
         commands.put("drop", words -> {
             Predicate<Message> which = pattern(words);
             group.network().stream().filter(which).forEach(m -> scenario.transcript()
-                    .traffic(MessageText.of(m) + "  (dropped)"));
+                    .traffic(Text.message(m) + "  (dropped)"));
             group.network().removeIf(which);
         });
         commands.put("repeat", words -> {
@@ -163,8 +163,8 @@ final class Commands {
             }
         });
         commands.put("network", words -> {
-            group.network().forEach(message -> answer(MessageText.of(message)));
-            scenario.delayed().forEach(message -> answer(MessageText.of(message) + "  (delayed)"));
+            group.network().forEach(message -> answer(Text.message(message)));
+            scenario.delayed().forEach(message -> answer(Text.message(message) + "  (delayed)"));
         });
         commands.put("connect", words -> {
             CoreNode node = node(words);

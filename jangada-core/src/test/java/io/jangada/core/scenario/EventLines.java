@@ -26,7 +26,7 @@ final class EventLines implements GroupListener {
 
     @Override
     public void arrived(Message message, boolean lost) {
-        transcript.traffic(MessageText.of(message) + (lost ? "  (lost)" : ""));
+        transcript.traffic(Text.message(message) + (lost ? "  (lost)" : ""));
     }
 
     @Override

@@ -29,7 +29,7 @@ final class MessagePattern {
 
     private static Predicate<Message> word(String word) {
         if (word.startsWith("~")) {
-            return message -> MessageText.of(message).contains(word.substring(1));
+            return message -> Text.message(message).contains(word.substring(1));
         }
         return Character.isLetter(word.charAt(0)) ? kind(word) : directions(word);
     }

@@ -2,6 +2,8 @@ package io.jangada.core.scenario;
 
 import io.jangada.core.RaftStatus;
 import io.jangada.core.harness.LogImage;
+import io.jangada.core.message.Message;
+import io.jangada.core.message.MessageText;
 import io.jangada.core.model.Damage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -9,6 +11,7 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.Promised;
@@ -52,6 +55,27 @@ final class Text {
                     + entries.size() + " entries)";
         }
         return String.join(", ", entries.stream().map(Text::entry).toList());
+    }
+
+    static String message(Message message) {
+        return message.from() + "->" + message.to() + " " + MessageText.of(message, new Contents());
+    }
+
+    private static final class Contents implements MessageText.Payloads {
+        @Override
+        public String entries(List<Entry> entries) {
+            return Text.entries(entries);
+        }
+
+        @Override
+        public String command(byte[] command) {
+            return Text.command(command);
+        }
+
+        @Override
+        public String change(MembershipChange change) {
+            return ChangeText.text(change);
+        }
     }
 
     static String position(LogPosition position) {

@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MessageText;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.LeasePromises;
@@ -201,7 +202,7 @@ final class SimNetwork {
         world.trace()
                 .on(
                         message.to(),
-                        MessageText.fingerprint(message),
+                        MessageFingerprint.of(message),
                         () -> message.from() + "> " + MessageText.of(message));
         receiver.receive(message);
     }
