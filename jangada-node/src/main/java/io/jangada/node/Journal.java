@@ -42,7 +42,7 @@ final class Journal implements Worker {
     /**
      * Ends the measurements of an idle journal while it has ample space. The caller requests them with {@link #wake}.
      *
-     * @param whenLow runs when the space is no longer ample
+     * @param whenLow runs when the space becomes low
      */
     void measureOnRequest(Runnable whenLow) {
         whenSpaceIsLow = whenLow;

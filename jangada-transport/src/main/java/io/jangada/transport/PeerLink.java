@@ -86,7 +86,7 @@ final class PeerLink implements Dialer.Events {
         });
     }
 
-    /** Releases a receiver that is no longer registered. */
+    /** Releases an unregistered receiver. */
     void forget(MessageReceiver receiver) {
         dialer.execute(() -> informed.remove(receiver));
     }
