@@ -4,7 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A number of clients, each of which sends its next command when it has the result of the last one. */
 final class ClosedLoop {
@@ -25,24 +27,33 @@ final class ClosedLoop {
     static Load.Result run(Function<byte[], CompletableFuture<?>> target, Load load) throws InterruptedException {
         ClosedLoop loop = new ClosedLoop(target, load);
         for (int client = 0; client < load.clients(); client++) {
-            loop.next();
+            loop.new Client().send(System.nanoTime());
         }
         loop.running.await();
         return loop.latencies.result();
     }
 
-    private void next() {
-        long start = System.nanoTime();
-        if (start >= end) {
-            running.countDown();
-            return;
+    /** Reads the clock once for each command, because the CPU time of the load counts for the library. */
+    private final class Client implements BiConsumer<@Nullable Object, @Nullable Throwable> {
+        private long start;
+
+        void send(long now) {
+            if (now >= end) {
+                running.countDown();
+                return;
+            }
+            start = now;
+            Future<?> unused = target.apply(command).whenComplete(this);
         }
-        Future<?> unused = target.apply(command).whenComplete((result, problem) -> {
-            if (latencies.ended(start, problem)) {
-                next();
+
+        @Override
+        public void accept(@Nullable Object result, @Nullable Throwable problem) {
+            long now = System.nanoTime();
+            if (latencies.ended(now - start, problem)) {
+                send(now);
             } else {
                 running.countDown();
             }
-        });
+        }
     }
 }

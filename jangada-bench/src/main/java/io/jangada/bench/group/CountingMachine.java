@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** A {@link CommandCount} as a state machine of Jangada. */
-final class CountingMachine implements StateMachine<Long> {
+final class CountingMachine implements StateMachine<Boolean> {
     private final CommandCount commands;
 
     CountingMachine(CommandCount commands) {
@@ -19,8 +19,9 @@ final class CountingMachine implements StateMachine<Long> {
     }
 
     @Override
-    public Long apply(long index, long term, byte[] command) {
-        return commands.apply(ByteBuffer.wrap(command));
+    public Boolean apply(long index, long term, byte[] command) {
+        commands.apply(ByteBuffer.wrap(command));
+        return true;
     }
 
     @Override

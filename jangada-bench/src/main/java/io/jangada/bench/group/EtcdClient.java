@@ -1,23 +1,26 @@
 package io.jangada.bench.group;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.etcd.rpc.HashKVRequest;
-import io.jangada.etcd.rpc.KVGrpc;
-import io.jangada.etcd.rpc.MaintenanceGrpc;
+import io.jangada.etcd.rpc.HashKVResponse;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.etcd.rpc.TxnRequest;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A client that sends its load to the leader of a cluster. Thread-safe. */
@@ -28,23 +31,16 @@ final class EtcdClient implements AutoCloseable {
     /** The source of all values. Equal values would favor a server that compresses its files. */
     private static final ByteString NOISE = ByteString.copyFrom(Latencies.command(4 << 20));
 
-    private final List<ManagedChannel> channels = new ArrayList<>();
-    private final List<KVGrpc.KVStub> members = new ArrayList<>();
+    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final List<Integer> ports;
+    private final List<GrpcConnection> members = new CopyOnWriteArrayList<>();
     private final AtomicLong writtenBytes = new AtomicLong();
     private volatile int leader;
 
     /** Connects to the members that listen on these ports of 127.0.0.1. */
     EtcdClient(List<Integer> ports) {
-        for (int port : ports) {
-            ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
-                    .usePlaintext()
-                    // The client shares the cores with the servers, so it avoids all optional work.
-                    .directExecutor()
-                    .disableRetry()
-                    .build();
-            channels.add(channel);
-            members.add(KVGrpc.newStub(channel).withWaitForReady());
-        }
+        this.ports = ports;
+        ports.forEach(port -> members.add(new GrpcConnection(thread.next(), port)));
     }
 
     /** Sends a request for a random key. */
@@ -61,11 +57,11 @@ final class EtcdClient implements AutoCloseable {
     }
 
     /** Sends the next requests to the current leader. */
-    void findLeader() {
-        for (int member = 0; member < channels.size(); member++) {
-            StatusResponse status = EtcdRequest.answer(
-                            MaintenanceGrpc.newStub(channels.get(member))::status, StatusRequest.getDefaultInstance())
-                    .join();
+    void findLeader() throws IOException {
+        for (int member = 0; member < members.size(); member++) {
+            StatusResponse status = StatusResponse.parseFrom(members.get(member)
+                    .call("/etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance())
+                    .join());
             if (status.getLeader() == status.getHeader().getMemberId()) {
                 leader = member;
             }
@@ -77,8 +73,13 @@ final class EtcdClient implements AutoCloseable {
         return writtenBytes.get();
     }
 
-    /** Returns whether all members answer a linearizable read. */
+    /** Reconnects if necessary, and returns whether all members answer a linearizable read. */
     boolean isReady() {
+        for (int member = 0; member < members.size(); member++) {
+            if (!members.get(member).isOpen()) {
+                members.set(member, new GrpcConnection(thread.next(), ports.get(member)));
+            }
+        }
         try {
             readAll();
             return true;
@@ -94,7 +95,7 @@ final class EtcdClient implements AutoCloseable {
             for (int number = from; number < from + PUTS_IN_A_TRANSACTION; number++) {
                 puts.addSuccess(RequestOp.newBuilder().setRequestPut(EtcdRequest.put(key(number), randomValue(bytes))));
             }
-            EtcdRequest.answer(members.get(0)::txn, puts.build()).join();
+            members.get(0).call(EtcdRequest.TXN_PATH, puts.build()).join();
         }
     }
 
@@ -104,18 +105,21 @@ final class EtcdClient implements AutoCloseable {
      * @throws IOException if it differs
      */
     void requireEqualMembers() throws IOException {
-        PutResponse last = EtcdRequest.answer(members.get(0)::put, EtcdRequest.put(key(0), ByteString.EMPTY))
-                .join();
+        PutResponse last = PutResponse.parseFrom(members.get(0)
+                .call(EtcdRequest.PUT_PATH, EtcdRequest.put(key(0), ByteString.EMPTY))
+                .join());
         // After this, each member has applied the last put.
         readAll();
         HashKVRequest request = HashKVRequest.newBuilder()
                 .setRevision(last.getHeader().getRevision())
                 .build();
-        List<Integer> hashes = channels.stream()
-                .map(channel -> EtcdRequest.answer(MaintenanceGrpc.newStub(channel)::hashKV, request)
-                        .join()
-                        .getHash())
+        List<CompletableFuture<byte[]>> responses = members.stream()
+                .map(member -> member.call("/etcdserverpb.Maintenance/HashKV", request))
                 .toList();
+        List<Integer> hashes = new ArrayList<>();
+        for (CompletableFuture<byte[]> response : responses) {
+            hashes.add(HashKVResponse.parseFrom(response.join()).getHash());
+        }
         if (hashes.stream().distinct().count() != 1) {
             throw new IOException("the members differ: their hashes are " + hashes);
         }
@@ -123,13 +127,13 @@ final class EtcdClient implements AutoCloseable {
 
     @Override
     public void close() {
-        channels.forEach(ManagedChannel::shutdownNow);
+        Future<?> unused = thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
     private void readAll() {
         RangeRequest request = RangeRequest.newBuilder().setKey(key(0)).build();
-        for (KVGrpc.KVStub member : members) {
-            EtcdRequest.answer(member::range, request).join();
+        for (GrpcConnection member : members) {
+            member.call(EtcdRequest.RANGE_PATH, request).join();
         }
     }
 

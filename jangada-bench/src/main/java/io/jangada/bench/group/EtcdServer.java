@@ -86,7 +86,7 @@ record EtcdServer(String title, String program, int warmUpSeconds) implements Sy
     }
 
     private static Load.Result load(EtcdCluster cluster, EtcdRequest request, int clients, int seconds)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         cluster.client().findLeader();
         return Load.closed(clients, BYTES, seconds)
                 .run(value -> cluster.client().send(request, BYTES));

@@ -11,10 +11,11 @@ import java.util.concurrent.CompletableFuture;
 /** A node of Jangada with its default settings. */
 final class JangadaNode implements BenchedNode {
     private final CommandCount commands = new CommandCount();
-    private final RaftNode<Long> node;
+    private final RaftNode<Boolean> node;
 
     private JangadaNode(int self, Path folder, List<Integer> ports) throws IOException {
-        Jangada<Long> builder = Jangada.builder(new CountingMachine(commands)).directory(folder);
+        Jangada<Boolean> builder =
+                Jangada.builder(new CountingMachine(commands)).directory(folder);
         for (int number = 1; number <= ports.size(); number++) {
             String address = "127.0.0.1:" + ports.get(number - 1);
             if (number == self) {

@@ -1,9 +1,11 @@
 package io.jangada.bench.group;
 
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /** The latencies of the commands of one load, and the first failure. Thread-safe. */
@@ -11,7 +13,10 @@ final class Latencies {
     private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final long begin = System.nanoTime();
-    private final ConcurrentHistogram times = new ConcurrentHistogram(LONGEST_NANOS, 3);
+
+    /** A shared histogram would need four atomic operations for each command. */
+    private final Map<Thread, Histogram> histograms = new ConcurrentHashMap<>();
+
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /** Returns a command with this size and random bytes, which are the same on each call. */
@@ -25,13 +30,15 @@ final class Latencies {
         return begin;
     }
 
-    /** Records the end of a command that began at {@code start}. Returns false if it has failed. */
-    boolean ended(long start, @Nullable Throwable problem) {
+    /** Records the end of a command with this latency. Returns false if it has failed. */
+    boolean ended(long nanos, @Nullable Throwable problem) {
         if (problem != null) {
             failure.compareAndSet(null, problem);
             return false;
         }
-        times.recordValue(Math.min(System.nanoTime() - start, LONGEST_NANOS));
+        histograms
+                .computeIfAbsent(Thread.currentThread(), thread -> histogram())
+                .recordValue(Math.min(nanos, LONGEST_NANOS));
         return true;
     }
 
@@ -50,16 +57,22 @@ final class Latencies {
             throw new IllegalStateException("a command has failed: " + failed.getMessage(), failed);
         }
         double seconds = (System.nanoTime() - begin) / 1e9;
+        Histogram times = histogram();
+        histograms.values().forEach(times::add);
         return new Load.Result(
                 times.getTotalCount() / seconds,
-                micros(50),
-                micros(99),
-                micros(99.9),
-                micros(100),
+                micros(times, 50),
+                micros(times, 99),
+                micros(times, 99.9),
+                micros(times, 100),
                 times.getTotalCount());
     }
 
-    private double micros(double percentile) {
+    private static Histogram histogram() {
+        return new Histogram(LONGEST_NANOS, 3);
+    }
+
+    private static double micros(Histogram times, double percentile) {
         return times.getValueAtPercentile(percentile) / 1e3;
     }
 }

@@ -30,7 +30,7 @@ final class OpenLoop {
             }
             free.acquire();
             Future<?> unused = target.apply(command).whenComplete((result, problem) -> {
-                latencies.ended(due, problem);
+                latencies.ended(System.nanoTime() - due, problem);
                 free.release();
             });
         }

@@ -1,0 +1,124 @@
+package io.jangada.bench.group;
+
+import com.google.protobuf.MessageLite;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameReader;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A connection for unary gRPC calls to a port of 127.0.0.1. Thread-safe.
+ *
+ * <p>The client shares the cores with the measured servers, and grpc-java needs as much CPU time as a server. This
+ * class uses one thread and writes all calls that follow from one read together. It does not reconnect.
+ */
+final class GrpcConnection {
+    private static final int SILENCE_SECONDS = 120;
+
+    private final EventLoop loop;
+    private final GrpcCalls calls;
+    private final ChannelFuture connected;
+    private boolean flushFollows;
+    private boolean silent;
+
+    /** Starts to connect. If that fails, all calls fail. The connection closes when the event loop ends. */
+    GrpcConnection(EventLoop loop, int port) {
+        this.loop = loop;
+        calls = new GrpcCalls("127.0.0.1:" + port);
+        connected = new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .handler(new Input())
+                .connect("127.0.0.1", port);
+        Future<?> watch =
+                loop.scheduleWithFixedDelay(this::checkProgress, SILENCE_SECONDS, SILENCE_SECONDS, TimeUnit.SECONDS);
+        Future<?> unused = connected.channel().closeFuture().addListener(closed -> {
+            watch.cancel(false);
+            calls.fail(new IOException("the connection to port " + port + " is closed", connected.cause()));
+        });
+    }
+
+    /** Returns the encoded response. The result fails unless the server sends one message and the status OK. */
+    CompletableFuture<byte[]> call(String path, MessageLite request) {
+        GrpcCalls.Call call = new GrpcCalls.Call(path, request);
+        if (loop.inEventLoop()) {
+            start(call);
+        } else {
+            loop.execute(() -> start(call));
+        }
+        return call.result;
+    }
+
+    boolean isOpen() {
+        return connected.channel().isOpen();
+    }
+
+    private void start(GrpcCalls.Call call) {
+        calls.add(call);
+        if (!flushFollows) {
+            flushFollows = true;
+            loop.execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        flushFollows = false;
+        if (connected.channel().isActive()) {
+            try {
+                calls.writeTo(connected.channel());
+            } catch (Http2Exception e) {
+                fail(e);
+            }
+        }
+    }
+
+    private void checkProgress() {
+        if (silent) {
+            fail(new IOException("the server has sent nothing for " + SILENCE_SECONDS + " seconds"));
+        }
+        silent = calls.inProgress();
+    }
+
+    private void fail(Throwable problem) {
+        calls.fail(problem);
+        Future<?> unused = connected.channel().close();
+    }
+
+    private final class Input extends ByteToMessageDecoder {
+        private final Http2FrameReader reader = new DefaultHttp2FrameReader(false);
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            flush();
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> unused) throws Http2Exception {
+            silent = false;
+            flushFollows = true;
+            reader.readFrame(context, in, calls);
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+            flush();
+            super.channelReadComplete(context);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
+            fail(problem);
+        }
+    }
+}
