@@ -45,7 +45,7 @@ public final class RocksEngine implements Engine {
 
     /** Loads the native library early. If that fails, {@link #open} tries again and reports the reason. */
     public static void preload() {
-        List<String> unused = RocksLibrary.tryLoad(List.of());
+        RocksLibrary.preload();
     }
 
     /** Opens the store in this folder and creates the folder if necessary. */
