@@ -11,4 +11,15 @@ public record GroupId(long value) {
     public String toString() {
         return Long.toHexString(value);
     }
+
+    // The first call of a generated method takes milliseconds, which would delay each start.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof GroupId that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
+    }
 }

@@ -1,6 +1,7 @@
 package io.jangada.api;
 
 import io.jangada.core.model.SpaceLevel;
+import java.util.Objects;
 
 /**
  * The free space on the file system of a log, and its effect on the node.
@@ -38,5 +39,20 @@ public record StorageSpace(String location, long usableBytes, long reserveBytes,
         return figures + help
                 + ", or move the folder to a larger file system: all commands are accepted again as soon as"
                 + " there is enough space";
+    }
+
+    // The first call of a generated method takes milliseconds, which would delay each start.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof StorageSpace that
+                && location.equals(that.location)
+                && usableBytes == that.usableBytes
+                && reserveBytes == that.reserveBytes
+                && level == that.level;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(location, usableBytes, reserveBytes, level);
     }
 }

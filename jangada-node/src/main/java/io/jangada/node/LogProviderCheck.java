@@ -20,6 +20,11 @@ final class LogProviderCheck {
         if (CHECKED.getAndSet(true) || !(LoggerFactory.getILoggerFactory() instanceof NOPLoggerFactory)) {
             return;
         }
+        // The logging of the JDK needs about 50 ms to start, for which the node does not wait.
+        new Thread(LogProviderCheck::warnUnlessChosen, "slf4j-provider-check").start();
+    }
+
+    private static void warnUnlessChosen() {
         ClassLoader loader = LoggerFactory.class.getClassLoader();
         if (loader != null && loader.getResource(PROVIDERS) == null) {
             System.getLogger("io.jangada")

@@ -1,5 +1,7 @@
 package io.jangada.core.model;
 
+import java.util.Objects;
+
 /**
  * The properties of one member, which are replicated with the membership.
  *
@@ -49,5 +51,19 @@ public record MemberInfo(String address, int priority, long incarnation) {
 
     public MemberInfo withIncarnation(long known) {
         return new MemberInfo(address, priority, known);
+    }
+
+    // The first call of a generated method takes milliseconds, which would delay each start.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof MemberInfo that
+                && address.equals(that.address)
+                && priority == that.priority
+                && incarnation == that.incarnation;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(address, priority, incarnation);
     }
 }

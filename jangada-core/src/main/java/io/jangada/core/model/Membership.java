@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -151,5 +152,22 @@ public record Membership(
         SortedMap<NodeId, MemberInfo> kept = new TreeMap<>(info);
         kept.keySet().removeIf(node -> !voters.contains(node) && !learners.contains(node));
         return new Membership(voters, learners, List.of(), promotions, kept, identity);
+    }
+
+    // The first call of a generated method takes milliseconds, which would delay each start.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Membership that
+                && voters.equals(that.voters)
+                && learners.equals(that.learners)
+                && outgoing.equals(that.outgoing)
+                && promotions.equals(that.promotions)
+                && info.equals(that.info)
+                && identity == that.identity;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(voters, learners, outgoing, promotions, info, identity);
     }
 }

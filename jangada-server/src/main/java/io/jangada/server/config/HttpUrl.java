@@ -1,5 +1,7 @@
 package io.jangada.server.config;
 
+import java.util.Objects;
+
 /**
  * A URL in the form {@code http://host:port} or {@code https://host:port}, as in etcd's flags. With port 0, the system
  * chooses a free port.
@@ -70,5 +72,16 @@ public record HttpUrl(boolean secure, String host, int port) {
     @Override
     public String toString() {
         return (secure ? SECURE_SCHEME : SCHEME) + authority();
+    }
+
+    // The first call of a generated method takes milliseconds, which would delay each start.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof HttpUrl that && secure == that.secure && host.equals(that.host) && port == that.port;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(secure, host, port);
     }
 }

@@ -69,7 +69,7 @@ final class AutoCompaction {
 
     /** Starts the checks on the timer's thread, unless automatic compaction is off. */
     void begin() {
-        if (!limit.equals(HistoryLimit.NONE)) {
+        if (!limit.time().isZero() || limit.revisions() > 0) {
             RegularCheck.begin(timer, pause, "compact old revisions automatically", this::check);
         }
     }

@@ -72,7 +72,9 @@ public final class JangadaServer implements AutoCloseable {
 
     /** Starts a server as {@link #start(ServerConfig, ServerEvents)} does, but inside another program. */
     public static JangadaServer startEmbedded(ServerConfig config, Embedding embedding, ServerEvents events) {
-        checkPorts(config.listenClientUrls(), "port(…)");
+        if (config.listenClientUrls().get(0).port() != 0) {
+            checkPorts(config.listenClientUrls(), "port(…)");
+        }
         Supplier<ServerData> data = embedding.inMemory() ? () -> new MemoryData(config) : () -> new FolderData(config);
         return new JangadaServer(config, events).start(data, embedding);
     }
@@ -234,7 +236,7 @@ public final class JangadaServer implements AutoCloseable {
             ClusterView clusterView, ScheduledExecutorService timer, long latestNanos, Runnable serving) {
         if (clusterView.currentMembership().identity() == 0 && System.nanoTime() - latestNanos < 0) {
             Future<?> unused = timer.schedule(
-                    () -> announceServing(clusterView, timer, latestNanos, serving), 10, TimeUnit.MILLISECONDS);
+                    () -> announceServing(clusterView, timer, latestNanos, serving), 2, TimeUnit.MILLISECONDS);
         } else {
             LOG.info("ready to serve client requests");
             serving.run();

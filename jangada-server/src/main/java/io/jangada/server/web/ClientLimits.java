@@ -1,13 +1,11 @@
 package io.jangada.server.web;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The limits for clients. One client address gets at most half of the connections and of the memory.
@@ -35,13 +33,10 @@ public record ClientLimits(int connections, long callBytes, Duration handshake, 
     }
 
     private static long fileHandles() {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/limits"))) {
-            return lines.map(OPEN_FILES::matcher)
-                    .filter(Matcher::find)
-                    .mapToLong(line -> Long.parseLong(line.group(1)))
-                    .findFirst()
-                    .orElse(Long.MAX_VALUE);
-        } catch (IOException | UncheckedIOException | NumberFormatException e) {
+        try {
+            Matcher limit = OPEN_FILES.matcher(Files.readString(Path.of("/proc/self/limits")));
+            return limit.find() ? Long.parseLong(limit.group(1)) : Long.MAX_VALUE;
+        } catch (IOException | NumberFormatException e) {
             return Long.MAX_VALUE; // Not Linux.
         }
     }

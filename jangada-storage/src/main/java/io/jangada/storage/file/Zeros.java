@@ -9,7 +9,21 @@ import java.nio.ByteBuffer;
 public final class Zeros {
     private static final int CHUNK_BYTES = 256 << 10;
 
+    private static final ByteBuffer BLOCK = ByteBuffer.allocate(16 << 10).asReadOnlyBuffer();
+
     private Zeros() {}
+
+    /** Returns the index of the first byte from this index on that is not zero, or the limit of the buffer. */
+    public static int skip(ByteBuffer bytes, int from) {
+        for (int at = from; at < bytes.limit(); at += BLOCK.capacity()) {
+            int length = Math.min(BLOCK.capacity(), bytes.limit() - at);
+            int zeros = bytes.slice(at, length).mismatch(BLOCK.slice(0, length));
+            if (zeros >= 0) {
+                return at + zeros;
+            }
+        }
+        return bytes.limit();
+    }
 
     /** Puts this number of zeros into the target. */
     public static void put(ByteBuffer target, int count) {
@@ -32,11 +46,8 @@ public final class Zeros {
         for (long at = from; at < size; at += chunk.capacity()) {
             chunk.clear().limit((int) Math.min(chunk.capacity(), size - at));
             file.read(chunk, at);
-            chunk.flip();
-            while (chunk.hasRemaining()) {
-                if (chunk.get() != 0) {
-                    return false;
-                }
+            if (skip(chunk.flip(), 0) < chunk.limit()) {
+                return false;
             }
         }
         return true;

@@ -4,6 +4,7 @@ import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
 import io.jangada.storage.file.ZeroFillingReader;
+import io.jangada.storage.file.Zeros;
 import io.jangada.storage.format.Checksum;
 import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
@@ -139,7 +140,8 @@ public final class SegmentScanner {
     public @Nullable RecordHeader find(long sequence) throws IOException {
         while (load(RecordHeader.BYTES)) {
             int last = window.limit() - RecordHeader.BYTES;
-            for (int at = (int) (position - windowStart); at <= last; at += RecordHeader.ALIGNMENT) {
+            int first = Zeros.skip(window, (int) (position - windowStart)) & -RecordHeader.ALIGNMENT;
+            for (int at = first; at <= last; at += RecordHeader.ALIGNMENT) {
                 if (window.getInt(at) != RecordHeader.MAGIC) {
                     continue;
                 }
