@@ -4,6 +4,7 @@ import io.jangada.core.model.NodeId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
@@ -21,6 +22,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
@@ -36,6 +38,11 @@ final class NetThreads {
     /** Above the high mark of unsent bytes, messages stay in the {@link SendQueue}, which is bounded. */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
+    private static final int MIN_READ_BYTES = 2 << 10;
+
+    /** A frame that needs several reads is copied once more, so the buffer can grow to the size of a large append. */
+    private static final int MAX_READ_BYTES = 1 << 20;
+
     private final boolean epoll;
     private final EventLoopGroup group;
     private final ChannelGroup open;
@@ -50,7 +57,7 @@ final class NetThreads {
         this.epoll = epoll;
         AtomicInteger number = new AtomicInteger();
         ThreadFactory factory = task -> {
-            Thread thread = new Thread(task, "jangada-" + self + "-net-" + number.getAndIncrement());
+            Thread thread = new FastThreadLocalThread(task, "jangada-" + self + "-net-" + number.getAndIncrement());
             running.add(thread);
             return thread;
         };
@@ -86,6 +93,8 @@ final class NetThreads {
         config.setOption(ChannelOption.SO_KEEPALIVE, true);
         // In small heaps, Netty's default allocator takes new memory from the system for each large buffer.
         config.setAllocator(PooledByteBufAllocator.DEFAULT);
+        config.setRecvByteBufAllocator(
+                new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
         config.setWriteBufferWaterMark(WATER_MARK);
         if (epoll) {
             int millis = timing.deadPeerTimeoutMillis();

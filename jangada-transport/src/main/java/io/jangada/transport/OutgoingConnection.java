@@ -68,6 +68,14 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         sendQueue.add(frame);
     }
 
+    /** Writes the queued messages now, including a delayed commit notice. */
+    void flush() {
+        SendQueue sendQueue = queue;
+        if (sendQueue != null) {
+            sendQueue.drain();
+        }
+    }
+
     /** Returns the incarnation of the peer, or 0 if it has not reported one. */
     long peerIncarnation() {
         return peerIncarnation;
@@ -216,9 +224,8 @@ final class OutgoingConnection extends ByteToMessageDecoder {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        SendQueue sendQueue = queue;
-        if (sendQueue != null && ctx.channel().isWritable()) {
-            sendQueue.drain();
+        if (ctx.channel().isWritable()) {
+            flush();
         }
     }
 

@@ -188,7 +188,13 @@ final class PeerLink implements Dialer.Events {
 
     /** Stops connecting and closes the connections. Thread-safe. */
     void close() {
-        dialer.execute(dialer::close);
+        dialer.execute(() -> {
+            OutgoingConnection connection = ready;
+            if (connection != null) {
+                connection.flush();
+            }
+            dialer.close();
+        });
         bulk.close();
     }
 }

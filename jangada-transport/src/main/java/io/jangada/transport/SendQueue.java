@@ -41,6 +41,8 @@ final class SendQueue {
     private final Runnable drain = this::drain;
     private final WriteWatch watch = new WriteWatch();
     private final List<OutgoingFrame> batch = new ArrayList<>();
+    private final NoticeDelay notices = new NoticeDelay(System.nanoTime());
+    private boolean timerPending;
     private boolean draining;
     private boolean closed;
     private boolean stallWatched;
@@ -66,6 +68,28 @@ final class SendQueue {
             return;
         }
         queue.add(frame);
+        if (channel.eventLoop().inEventLoop() && notices.mayWait(frame.message(), System.nanoTime())) {
+            wakeUpLater();
+        } else {
+            wakeUp();
+        }
+    }
+
+    private void wakeUpLater() {
+        if (!timerPending) {
+            timerPending = true;
+            var unused = channel.eventLoop().schedule(this::timerExpired, NoticeDelay.MAX_NANOS, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void timerExpired() {
+        timerPending = false;
+        if (!queue.isEmpty()) {
+            wakeUp();
+        }
+    }
+
+    private void wakeUp() {
         if (wakeUpPending.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(drain);

@@ -9,6 +9,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,6 +106,11 @@ public final class TcpTransport implements Transport {
     /** Returns the address on which this node listens, with the actual port. */
     public InetSocketAddress localAddress() {
         return localAddress;
+    }
+
+    /** Returns a network thread for tasks that never block. It ends when this transport is closed. */
+    public ScheduledExecutorService executor() {
+        return context.threads().next();
     }
 
     /** Returns the counters since the start. */

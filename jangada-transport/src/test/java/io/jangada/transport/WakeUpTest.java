@@ -5,7 +5,10 @@ import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.HeartbeatRequest;
+import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -51,6 +54,29 @@ class WakeUpTest {
                 sender.join();
             }
             assertThat(t1.stats().dropped()).isZero();
+        }
+    }
+
+    @Test
+    void aDelayedCommitNoticeIsSentWithoutAnotherMessage() throws Exception {
+        Map<NodeId, InetSocketAddress> addresses = Net.freeAddresses(N1, N2);
+        Recorder at1 = new Recorder();
+        Recorder at2 = new Recorder();
+        try (TcpTransport t2 = TcpTransport.start(Net.config(N2, addresses));
+                TcpTransport t1 = TcpTransport.start(Net.config(N1, addresses))) {
+            t1.register(GroupId.FIRST, at1);
+            t2.register(GroupId.FIRST, at2);
+            assertThat(at1.nextConnected()).isEqualTo(N2);
+            Message notice = new CommitNotice(N1, N2, 1, 1);
+            Message append = new AppendRequest(N1, N2, 1, 1, 1, List.of(), 1);
+            for (int round = 0; round < 10; round++) {
+                for (List<Message> together : List.of(List.of(notice, append), List.of(notice))) {
+                    t1.executor().execute(() -> together.forEach(message -> t1.send(GroupId.FIRST, message)));
+                    for (Message message : together) {
+                        assertThat(at2.nextMessage()).isEqualTo(message);
+                    }
+                }
+            }
         }
     }
 
