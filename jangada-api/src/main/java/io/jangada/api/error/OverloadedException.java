@@ -1,6 +1,10 @@
 package io.jangada.api.error;
 
-/** Thrown if a limit of the node is reached. The request had no effect: retry after a pause. */
+/**
+ * Thrown if a limit of the node is reached. The request had no effect: retry after a pause.
+ *
+ * <p>It has no stack trace, because creating one costs about as much as replicating a command.
+ */
 public final class OverloadedException extends RaftException {
     private static final long serialVersionUID = 1L;
 
@@ -22,6 +26,11 @@ public final class OverloadedException extends RaftException {
     public OverloadedException(Limit limit, String message) {
         super(message, true);
         this.limit = limit;
+    }
+
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
     }
 
     /** Returns which limit is reached. */
