@@ -69,6 +69,11 @@ final class Endpoint {
         custom = true;
     }
 
+    /** Returns whether the user supplies the transport, and so can close it while the node runs. */
+    boolean isCustom() {
+        return custom;
+    }
+
     /** Opens a transport with the addresses and the limits of these settings. */
     Transport open(NodeSettings settings, long incarnation) throws IOException {
         if (custom && tls != null) {

@@ -2,6 +2,7 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Storage;
+import io.jangada.api.spi.Transport;
 import io.jangada.node.LocalNode;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
@@ -25,7 +26,7 @@ record HostSite(HostParts host, GroupId group) implements Site {
     }
 
     @Override
-    public void start(LocalNode<?> node, Resources opened) {
+    public void start(LocalNode<?> node, Transport transport, Resources opened) {
         node.start(host.pool());
     }
 }

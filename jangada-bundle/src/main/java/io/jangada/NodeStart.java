@@ -36,7 +36,7 @@ final class NodeStart {
             if (settings.stopsWhenRemoved) {
                 running.closeWhenRemoved();
             }
-            site.start(node, services);
+            site.start(node, connection.transport(), services);
             return running;
         } catch (Throwable e) {
             onFailure.closeAfter(e);

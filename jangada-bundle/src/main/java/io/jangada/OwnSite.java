@@ -2,9 +2,11 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Storage;
+import io.jangada.api.spi.Transport;
 import io.jangada.node.LocalNode;
 import io.jangada.node.WorkerPool;
 import io.jangada.transport.AddressReader;
+import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +33,15 @@ record OwnSite(Endpoint endpoint, @Nullable Executor executor) implements Site {
     }
 
     @Override
-    public void start(LocalNode<?> node, Resources opened) {
-        if (executor == null) {
-            node.start();
-        } else {
+    public void start(LocalNode<?> node, Transport transport, Resources opened) {
+        if (executor != null) {
             WorkerPool pool = WorkerPool.on("jangada-" + endpoint.self(), executor);
             opened.add(pool::close);
             node.start(pool);
+        } else if (!endpoint.isCustom() && transport instanceof TcpTransport tcp) {
+            node.startWithLoopOn(tcp.executor());
+        } else {
+            node.start();
         }
     }
 }

@@ -19,5 +19,5 @@ interface Site {
     Connection connect(NodeSettings settings, Storage log) throws IOException;
 
     /** Starts the workers of the node. {@code opened} is closed after they have stopped. */
-    void start(LocalNode<?> node, Resources opened);
+    void start(LocalNode<?> node, Transport transport, Resources opened);
 }

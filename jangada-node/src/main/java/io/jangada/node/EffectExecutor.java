@@ -28,7 +28,7 @@ final class EffectExecutor<R> {
     private final CommandStages stages;
     private final long startIndex;
     /** The last index that has been passed to the applier. */
-    private long passedToApplier;
+    private volatile long passedToApplier;
 
     /**
      * Creates an executor.
@@ -72,7 +72,7 @@ final class EffectExecutor<R> {
 
     /**
      * Returns the number of committed entries that the state machine has not applied. Those in the snapshot of the
-     * start do not count: the node would reject its first commands while it restores even a small state.
+     * start do not count: the node would reject its first commands while it restores even a small state. Thread-safe.
      */
     long unapplied() {
         return passedToApplier - Math.max(startIndex, workers.applier().appliedIndex());

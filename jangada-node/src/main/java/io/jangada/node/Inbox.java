@@ -64,6 +64,7 @@ final class Inbox<R> {
     /** The number of commands in queued batches. */
     private final AtomicInteger batched = new AtomicInteger();
 
+    private final CommandBatching batching = new CommandBatching();
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
     private volatile Runnable signal = () -> {};
 
@@ -91,7 +92,34 @@ final class Inbox<R> {
 
     /** Returns false if the queue is full. */
     boolean offer(Request.Propose<R> proposal) {
-        return offer(proposals, proposal);
+        return offerCommands(proposal, proposal.weight);
+    }
+
+    private boolean offerCommands(Request.Propose<R> first, long weight) {
+        if (!proposals.offer(first)) {
+            return false;
+        }
+        batching.addBytes(weight);
+        if (!batching.waits()) {
+            signal.run();
+        }
+        return true;
+    }
+
+    CommandBatching batching() {
+        return batching;
+    }
+
+    /** Records that the applier has delivered its results, so that commands need not wait for more. */
+    void resultsDelivered() {
+        if (batching.endDelivery() && hasDueCommands()) {
+            signal.run();
+        }
+    }
+
+    /** Returns whether the loop should take commands now. A later operation ends their wait. */
+    boolean hasDueCommands() {
+        return !proposals.isEmpty() && !(batching.waits() && operations.isEmpty());
     }
 
     /** Queues commands, in order, with one operation. Returns false if the queue is full. */
@@ -99,11 +127,13 @@ final class Inbox<R> {
         if (batch.size() <= 1) {
             return batch.isEmpty() || offer(batch.get(0));
         }
+        long weight = batch.get(0).weight;
         for (int i = 1; i < batch.size(); i++) {
+            weight += batch.get(i).weight;
             batch.get(i - 1).follow(batch.get(i));
         }
         // A batch has one place in the queue, so its commands need a limit of their own.
-        if (batched.addAndGet(batch.size()) <= capacity && offer(proposals, batch.get(0))) {
+        if (batched.addAndGet(batch.size()) <= capacity && offerCommands(batch.get(0), weight)) {
             return true;
         }
         batched.addAndGet(-batch.size());
@@ -230,10 +260,11 @@ final class Inbox<R> {
         return messages.poll();
     }
 
+    /** Returns whether the loop has nothing to take now. */
     boolean isEmpty() {
         return messages.isEmpty()
                 && reports.isEmpty()
-                && proposals.isEmpty()
+                && !hasDueCommands()
                 && reads.isEmpty()
                 && barriers.isEmpty()
                 && operations.isEmpty()

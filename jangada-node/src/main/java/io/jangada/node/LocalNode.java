@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -65,6 +66,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final NodeLoop<R> loop;
     private final CallbackExecutor callbacks = new CallbackExecutor();
     private final AppendListeners appendListeners = new AppendListeners(callbacks.inOrder());
+    private final CommandAdmission admission;
     private final NodeLifecycle<R> lifecycle;
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
@@ -95,6 +97,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         EffectExecutor<R> executor =
                 new EffectExecutor<>(initial, raft, ports.transport(), workers, requests, startIndex);
         this.loop = new NodeLoop<>(initial, raft, inbox, executor, workers, clock);
+        this.admission = new CommandAdmission(initial, inbox, executor, clock);
         this.lifecycle = new NodeLifecycle<>(initial.raft().self(), loop, workers, callbacks, appendListeners, clock);
     }
 
@@ -124,7 +127,19 @@ public final class LocalNode<R> implements CommandIntake<R> {
      * @throws IllegalStateException if the node has been started or closed before
      */
     public LocalNode<R> start() {
-        lifecycle.startThreads();
+        lifecycle.startThreads(null);
+        return this;
+    }
+
+    /**
+     * Starts the event loop on this executor, and a thread for each other worker. On the thread of the transport, the
+     * loop handles messages without thread switches.
+     *
+     * @param executor has one thread, whose other tasks never block. Shut it down after the node is closed
+     * @throws IllegalStateException if the node has been started or closed before
+     */
+    public LocalNode<R> startWithLoopOn(ScheduledExecutorService executor) {
+        lifecycle.startThreads(requireNonNull(executor, "executor"));
         return this;
     }
 
@@ -141,21 +156,21 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public CompletableFuture<R> propose(byte[] command) {
         requireNonNull(command, "command");
-        return isTooLarge(command) ? tooLarge(command) : submit(command.clone(), null, config.requestTimeout());
+        return isRejected(command) ? rejection(command) : submit(command.clone(), null, config.requestTimeout());
     }
 
     @Override
     public CompletableFuture<R> propose(byte[] command, Duration timeout) {
         requireNonNull(command, "command");
         Arguments.requirePositive("timeout", timeout);
-        return isTooLarge(command) ? tooLarge(command) : submit(command.clone(), null, timeout);
+        return isRejected(command) ? rejection(command) : submit(command.clone(), null, timeout);
     }
 
     @Override
     public CompletableFuture<R> propose(byte[] command, Consumer<? super LogPosition> appended) {
         requireNonNull(command, "command");
         requireNonNull(appended, "appended");
-        return isTooLarge(command) ? tooLarge(command) : submit(command.clone(), appended, config.requestTimeout());
+        return isRejected(command) ? rejection(command) : submit(command.clone(), appended, config.requestTimeout());
     }
 
     @Override
@@ -163,35 +178,51 @@ public final class LocalNode<R> implements CommandIntake<R> {
         requireNonNull(command, "command");
         Arguments.requirePositive("timeout", timeout);
         Duration shorter = timeout.compareTo(config.requestTimeout()) < 0 ? timeout : config.requestTimeout();
-        return isTooLarge(command) ? tooLarge(command) : submit(command, null, shorter);
+        return isRejected(command) ? rejection(command) : submit(command, null, shorter);
     }
 
     private boolean isTooLarge(byte[] command) {
         return command.length > config.raft().limits().maxCommandBytes();
     }
 
-    private <T> CompletableFuture<T> tooLarge(byte[] command) {
+    private boolean isRejected(byte[] command) {
+        return isTooLarge(command) || isOverloaded();
+    }
+
+    private boolean isOverloaded() {
+        // A failed or closed node reports that instead, because a retry cannot succeed.
+        return lifecycle.isRunning() && loop.failure() == null && admission.rejects();
+    }
+
+    private <T> CompletableFuture<T> rejection(byte[] command) {
+        int maxBytes = config.raft().limits().maxCommandBytes();
         return CompletableFuture.failedFuture(
-                RequestErrors.tooLarge(command, config.raft().limits().maxCommandBytes()));
+                isTooLarge(command) ? RequestErrors.tooLarge(command, maxBytes) : RequestErrors.overloaded());
     }
 
     /** Submits a command whose array becomes part of this node's log, so nothing may modify it after this call. */
     private CompletableFuture<R> submit(
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
-        Request.Propose<R> proposal = new Request.Propose<>(owned, appended, deadlineNanos(timeout), appendListeners);
-        proposal.createdAtNanos = proposal.deadlineNanos - nanos(timeout);
+        Request.Propose<R> proposal = proposal(owned, appended, timeout, clock.nanoTime());
         submit(proposal, () -> inbox.offer(proposal));
         return proposal.future;
+    }
+
+    private Request.Propose<R> proposal(
+            byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout, long nowNanos) {
+        Request.Propose<R> proposal =
+                new Request.Propose<>(owned, appended, nowNanos + nanos(timeout), appendListeners);
+        proposal.createdAtNanos = nowNanos;
+        return proposal;
     }
 
     @Override
     public CompletableFuture<ResultAt<R>> proposeForPosition(byte[] command) {
         requireNonNull(command, "command");
-        if (isTooLarge(command)) {
-            return tooLarge(command);
+        if (isRejected(command)) {
+            return rejection(command);
         }
-        Request.Propose<R> proposal =
-                new Request.Propose<>(command.clone(), null, deadlineNanos(config.requestTimeout()), appendListeners);
+        Request.Propose<R> proposal = proposal(command.clone(), null, config.requestTimeout(), clock.nanoTime());
         submit(proposal, () -> inbox.offer(proposal));
         return proposal.resultAt();
     }
@@ -204,14 +235,15 @@ public final class LocalNode<R> implements CommandIntake<R> {
             throw new IllegalArgumentException("commands has " + all.size() + " elements; a batch can have at most "
                     + config.inboxCapacity() + ". Split it");
         }
-        long deadlineNanos = deadlineNanos(config.requestTimeout());
+        long nowNanos = clock.nanoTime();
         List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
         List<Request.Propose<R>> batch = new ArrayList<>(all.size());
+        boolean overloaded = isOverloaded();
         for (byte[] command : all) {
-            if (isTooLarge(command)) {
-                futures.add(tooLarge(command));
+            if (overloaded || isTooLarge(command)) {
+                futures.add(rejection(command));
             } else {
-                Request.Propose<R> next = new Request.Propose<>(command.clone(), null, deadlineNanos, appendListeners);
+                Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);
                 futures.add(next.future);
                 batch.add(next);
             }

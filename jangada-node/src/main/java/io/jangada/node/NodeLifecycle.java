@@ -5,7 +5,9 @@ import io.jangada.core.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Starts and stops the threads of a node, and fails the requests that arrive too late. Thread-safe. */
 final class NodeLifecycle<R> {
@@ -43,11 +45,14 @@ final class NodeLifecycle<R> {
         return List.copyOf(all);
     }
 
-    void startThreads() {
+    /** @param loopExecutor runs the loop; null to give it a thread like the other workers */
+    void startThreads(@Nullable ScheduledExecutorService loopExecutor) {
         String name = "jangada-" + self + "-";
         start(
                 () -> callbacks.start(name + "callbacks"),
-                worker -> new WorkerThread(worker, clock, name + worker.roleName()));
+                worker -> worker == loop && loopExecutor != null
+                        ? new ExecutorRunner(worker, clock, loopExecutor)
+                        : new WorkerThread(worker, clock, name + worker.roleName()));
     }
 
     void startOn(WorkerPool pool) {
@@ -73,8 +78,14 @@ final class NodeLifecycle<R> {
         startCallbacks.run();
         workers.applier().calls().clearInterrupts();
         loop.watchCalls(new CallWatchdog(self, workers.applier(), callbacks, appendListeners, clock.nanoTime()));
+        loop.batchCommands();
         runners = workers().stream().map(runnerFor).toList();
         runners.forEach(WorkerRunner::start);
+    }
+
+    /** Returns whether the node has been started and is not closed. */
+    boolean isRunning() {
+        return !closed && !runners.isEmpty();
     }
 
     boolean isClosed() {

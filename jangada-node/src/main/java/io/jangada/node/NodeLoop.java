@@ -126,6 +126,11 @@ final class NodeLoop<R> implements Worker {
         timers.watchCalls(calls);
     }
 
+    /** Lets commands wait in the inbox to form batches. */
+    void batchCommands() {
+        inbox.batching().enable(clock.nanoTime());
+    }
+
     @Override
     public long runOnce(long nowNanos) {
         long dueNanos = Long.MAX_VALUE;
@@ -148,7 +153,7 @@ final class NodeLoop<R> implements Worker {
         meter.turnEnded(raftStatus, reports.progress(), nowNanos, endNanos);
         long deadline =
                 Math.min(timers.turnEnded(raftStatus), executor.requests().nextDeadline(endNanos));
-        deadline = Math.min(deadline, dueNanos);
+        deadline = Math.min(deadline, Math.min(dueNanos, inbox.batching().deadlineNanos()));
         return inbox.isEmpty() ? Math.min(deadline, timers.beforeWaiting(endNanos)) : nowNanos;
     }
 

@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class OpenProposals<R> {
     private final Map<Long, Request.Propose<R>> open = new LinkedHashMap<>();
     private final Map<Long, Request.Propose<R>> byIndex = new HashMap<>();
+    private final AtomicInteger size = new AtomicInteger();
+    private final AtomicLong weight = new AtomicLong();
     private final boolean holdUntilLeader;
     private long retryNanos;
     private final int maxOpen;
@@ -50,9 +54,26 @@ final class OpenProposals<R> {
         return open.size() < maxOpen && commandBytes < maxCommandBytes;
     }
 
-    /** Returns the number of commands. */
+    /** Returns the number of commands. Thread-safe. */
     int size() {
-        return open.size();
+        return size.get();
+    }
+
+    /** Returns the weight of their entries. Thread-safe. */
+    long weight() {
+        return weight.get();
+    }
+
+    /** Publishes a change of the open commands. Only the loop writes, so it needs no atomic update. */
+    private void changed(long addedWeight) {
+        size.setRelease(open.size());
+        weight.setRelease(weight.getPlain() + addedWeight);
+    }
+
+    private void remove(Request.Propose<R> proposal) {
+        if (open.remove(proposal.id) != null) {
+            changed(-proposal.weight);
+        }
     }
 
     void add(long id, Request.Propose<R> proposal) {
@@ -61,6 +82,7 @@ final class OpenProposals<R> {
             firstDeadlineNanos = proposal.deadlineNanos;
         }
         open.put(id, proposal);
+        changed(proposal.weight);
         commandBytes += proposal.command().length;
     }
 
@@ -126,7 +148,7 @@ final class OpenProposals<R> {
         proposal.appendedAt(position.index(), position.term());
         Request.Propose<R> displaced = byIndex.put(position.index(), proposal);
         if (displaced != null) {
-            open.remove(displaced.id);
+            remove(displaced);
             displaced.fail(leadershipChangedError(displaced));
         }
     }
@@ -135,7 +157,7 @@ final class OpenProposals<R> {
     Request.@Nullable Propose<R> takeAt(long index) {
         Request.Propose<R> proposal = byIndex.remove(index);
         if (proposal != null) {
-            open.remove(proposal.id);
+            remove(proposal);
         }
         return proposal;
     }
@@ -186,6 +208,7 @@ final class OpenProposals<R> {
                 }
             } else if (proposal.term != status.term() || status.leader().isNone()) {
                 all.remove();
+                changed(-proposal.weight);
                 releaseCommand(proposal);
                 removeFromIndex(proposal);
                 proposal.fail(leadershipChangedError(proposal));
@@ -240,12 +263,13 @@ final class OpenProposals<R> {
             proposal.fail(proposal.isHeld() ? notSubmitted.get() : leadershipChangedError(proposal));
         }
         open.clear();
+        changed(-weight.get());
         byIndex.clear();
         commandBytes = 0;
     }
 
     private void fail(Request.Propose<R> proposal, RaftException why) {
-        open.remove(proposal.id);
+        remove(proposal);
         releaseCommand(proposal);
         removeFromIndex(proposal);
         proposal.fail(why);

@@ -5,6 +5,7 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.step.Effects;
@@ -57,6 +58,9 @@ abstract sealed class Request permits Request.Propose, Request.Read, Operation {
     static final class Propose<R> extends Request {
         private static final byte[] EMPTY = new byte[0];
 
+        /** The weight of the entry of this command. */
+        final int weight;
+
         private byte[] command;
         private final @Nullable Consumer<? super LogPosition> appended;
         private final AppendListeners listeners;
@@ -96,6 +100,7 @@ abstract sealed class Request permits Request.Propose, Request.Read, Operation {
                 AppendListeners listeners) {
             super(deadlineNanos);
             this.command = command;
+            this.weight = Entry.weightOf(command.length);
             this.appended = appended;
             this.listeners = listeners;
         }

@@ -6,6 +6,7 @@ import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
@@ -66,12 +67,23 @@ final class RequestIntake<R> {
      */
     void takeAll() {
         OpenRequests.Batch<R> batch = new OpenRequests.Batch<>();
-        takeProposals(batch, REQUESTS_PER_TURN);
-        takeReads(batch);
+        long nowNanos = clock.nanoTime();
+        updateBatching(nowNanos);
+        if (inbox.hasDueCommands()) {
+            takeProposals(batch, REQUESTS_PER_TURN);
+            inbox.batching().taken(nowNanos);
+        }
+        takeReads(batch, nowNanos);
         executor.stages().taken(batch);
         submit(batch);
         takeBarriers();
         takeOperations();
+        updateBatching(nowNanos);
+    }
+
+    private void updateBatching(long nowNanos) {
+        RaftStatus status = loop.raftStatus();
+        inbox.batching().update(status.leads() && status.persistedIndex() < status.lastIndex(), nowNanos);
     }
 
     private void takeProposals(OpenRequests.Batch<R> batch, int max) {
@@ -89,6 +101,7 @@ final class RequestIntake<R> {
         int size = 0;
         for (Request.Propose<R> next = first; next != null; size++) {
             Request.Propose<R> following = next.takeNext();
+            inbox.batching().addBytes(-next.weight);
             action.accept(next);
             next = following;
         }
@@ -134,9 +147,8 @@ final class RequestIntake<R> {
         }
     }
 
-    private void takeReads(OpenRequests.Batch<R> batch) {
+    private void takeReads(OpenRequests.Batch<R> batch, long nowNanos) {
         int taken = 0;
-        long nowNanos = clock.nanoTime();
         for (Request.Read<?> next = inbox.pollRead(); next != null; next = nextIfRoom(++taken, inbox::pollRead)) {
             if (executor.readsAtApplier() >= config.raft().limits().maxPendingReads()
                     || !requests.reads().hasRoom()) {
@@ -226,6 +238,7 @@ final class RequestIntake<R> {
 
     /** Fails all requests in the inbox. */
     void failAll(Supplier<RaftException> why) {
+        inbox.batching().stop();
         for (Request.Propose<R> first = inbox.pollProposal(); first != null; first = inbox.pollProposal()) {
             forEachInBatch(first, next -> next.fail(why.get()));
         }

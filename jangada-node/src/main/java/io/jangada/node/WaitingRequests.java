@@ -110,6 +110,7 @@ final class WaitingRequests<R> {
         }
         stages.completed(results.size(), results.get(0).proposal());
         delivering = true;
+        inbox.batching().beginDelivery();
         calls.begin("a callback of propose");
         try {
             for (Result<R> result : results) {
@@ -119,6 +120,7 @@ final class WaitingRequests<R> {
         } finally {
             calls.end();
         }
+        inbox.resultsDelivered();
         delivering = false;
         results.clear();
     }

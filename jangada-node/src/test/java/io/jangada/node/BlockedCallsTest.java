@@ -7,17 +7,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
-import io.jangada.api.spi.MessageReceiver;
-import io.jangada.api.spi.Transport;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
@@ -47,20 +43,6 @@ class BlockedCallsTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.jangada.node");
     private final Group.RecordingMachine machine = new Group.RecordingMachine();
     private final LocalNode<String> node = start(Membership.ofVoters(SELF));
-
-    private static final class NoPeers implements Transport {
-        @Override
-        public void register(GroupId id, MessageReceiver receiver) {}
-
-        @Override
-        public void send(GroupId id, Message message) {}
-
-        @Override
-        public void members(GroupId id, Membership current) {}
-
-        @Override
-        public void close() {}
-    }
 
     private LocalNode<String> start(Membership membership) {
         LocalNode.Ports ports =

@@ -3,17 +3,13 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.DiskStatus;
-import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.Clock;
-import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.SnapshotStore;
-import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -105,21 +101,6 @@ class HungDiskTest {
         public InputStream open(SnapshotMeta snapshot) throws IOException {
             return store.open(snapshot);
         }
-
-        @Override
-        public void close() {}
-    }
-
-    /** The transport of a group with one node. */
-    private static final class NoPeers implements Transport {
-        @Override
-        public void register(GroupId id, MessageReceiver receiver) {}
-
-        @Override
-        public void send(GroupId id, Message message) {}
-
-        @Override
-        public void members(GroupId id, Membership current) {}
 
         @Override
         public void close() {}

@@ -91,6 +91,18 @@ class MetricsTest {
     private final Lines metrics = new Lines();
 
     @Test
+    void batchesAndCommandsWithPositionsAreMeasuredFromTheirCall() {
+        LocalNode<String> leader = group.elect();
+        group.settle();
+        leader.addMetricsListener(metrics);
+        List<?> unusedBatch = leader.proposeAll(List.of(Group.bytes("a"), Group.bytes("b")));
+        group.settle();
+        CompletableFuture<?> unused = leader.proposeForPosition(Group.bytes("c"));
+        group.settle();
+        assertThat(metrics.lines).contains("taken 2 0ms", "taken 1 0ms");
+    }
+
+    @Test
     void eachStageOfACommandIsMeasured() {
         LocalNode<String> leader = group.elect();
         LocalNode<String> follower = group.followerOf(leader);
