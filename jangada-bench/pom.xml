@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-transport</artifactId>
     </dependency>
     <dependency>

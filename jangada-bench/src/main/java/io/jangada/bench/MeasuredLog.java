@@ -44,7 +44,7 @@ public class MeasuredLog {
      *
      * @param compacts whether some batches compact the log, as after a snapshot
      */
-    void prepare(int size, boolean compacts) {
+    public void prepare(int size, boolean compacts) {
         long from = lastIndex + 1;
         List<Entry> entries = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
@@ -58,7 +58,7 @@ public class MeasuredLog {
     }
 
     /** Appends the prepared batch and syncs the log. */
-    void append() throws IOException {
+    public void append() throws IOException {
         log.write(next);
         log.sync();
     }

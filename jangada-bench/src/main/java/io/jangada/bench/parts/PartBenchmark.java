@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 4, time = 1)
 @Measurement(iterations = 5, time = 1)
 public abstract class PartBenchmark {
-    static final int BATCH = 64;
-    static final int BYTES = 256;
-    static final NodeId LEADER = NodeId.of(1);
-    static final NodeId FOLLOWER = NodeId.of(2);
+    protected static final int BATCH = 64;
+    protected static final int BYTES = 256;
+    protected static final NodeId LEADER = NodeId.of(1);
+    protected static final NodeId FOLLOWER = NodeId.of(2);
 }
