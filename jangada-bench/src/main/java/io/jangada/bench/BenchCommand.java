@@ -46,7 +46,7 @@ public abstract class BenchCommand implements Callable<Integer> {
 
     /** Runs a benchmark with the arguments of the command line, and ends this process. */
     protected static void run(BenchCommand command, String[] args) {
-        CommandLine line = new CommandLine(command);
+        CommandLine line = new CommandLine(command).setCaseInsensitiveEnumValuesAllowed(true);
         line.getCommandSpec()
                 .addOption(OptionSpec.builder("-h", "--help")
                         .usageHelp(true)

@@ -25,6 +25,11 @@ public interface BenchedNode extends AutoCloseable {
     /** Returns the number and the checksum of the applied commands, from {@link CommandCount#toString}. */
     String state();
 
+    /** Answers a request that only this library supports. */
+    default String control(String request, String argument) throws InterruptedException {
+        throw new IllegalStateException("unknown request " + request);
+    }
+
     @Override
     void close() throws IOException;
 }

@@ -13,7 +13,7 @@ final class ClosedLoop {
     private final Function<byte[], CompletableFuture<?>> target;
     private final byte[] command;
     private final Latencies latencies = new Latencies();
-    private final long end;
+    private volatile long end;
     private final CountDownLatch running;
 
     private ClosedLoop(Function<byte[], CompletableFuture<?>> target, Load load) {
@@ -25,12 +25,27 @@ final class ClosedLoop {
 
     /** Executes the load. A failed command fails the whole load. */
     static Load.Result run(Function<byte[], CompletableFuture<?>> target, Load load) throws InterruptedException {
+        return start(target, load).await();
+    }
+
+    /** Starts the load, which continues on the threads of the target. */
+    static ClosedLoop start(Function<byte[], CompletableFuture<?>> target, Load load) {
         ClosedLoop loop = new ClosedLoop(target, load);
         for (int client = 0; client < load.clients(); client++) {
             loop.new Client().send(System.nanoTime());
         }
-        loop.running.await();
-        return loop.latencies.result();
+        return loop;
+    }
+
+    /** Ends the load early, and waits for the commands in progress. */
+    Load.Result stop() throws InterruptedException {
+        end = System.nanoTime();
+        return await();
+    }
+
+    private Load.Result await() throws InterruptedException {
+        running.await();
+        return latencies.result();
     }
 
     /** Reads the clock once for each command, because the CPU time of the load counts for the library. */

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Three running nodes of a library, with a leader. Not thread-safe. */
+/** The running nodes of a library, with a leader. Not thread-safe. */
 final class Cluster implements AutoCloseable {
-    private static final int NODES = 3;
+    static final int NODES = 3;
 
     /** On a busy machine, some libraries need most of a minute to start. */
     private static final int LIMIT_SECONDS = 120;
@@ -24,13 +24,18 @@ final class Cluster implements AutoCloseable {
 
     private Cluster() {}
 
-    /** Starts the nodes in subfolders of {@code folder}. */
+    /** Starts three nodes with the default heap in subfolders of {@code folder}. */
     static Cluster start(Library library, Path folder) throws IOException {
+        return start(library.command(Library.DEFAULT_HEAP_MEBIBYTES), NODES, folder);
+    }
+
+    /** Starts nodes with a {@link Library#command} in subfolders of {@code folder}. */
+    static Cluster start(List<String> command, int members, Path folder) throws IOException {
         Cluster cluster = new Cluster();
         try {
-            List<Integer> ports = freePorts(NODES);
-            for (int number = 1; number <= NODES; number++) {
-                cluster.nodes.add(NodeProcess.start(library, number, folder, ports));
+            List<Integer> ports = freePorts(members);
+            for (int number = 1; number <= members; number++) {
+                cluster.nodes.add(NodeProcess.start(command, number, folder, ports));
             }
             cluster.leader();
             return cluster;
@@ -67,6 +72,34 @@ final class Cluster implements AutoCloseable {
         return result;
     }
 
+    /** Executes a load and adds its costs. */
+    Measured measure(Load load) throws IOException, InterruptedException {
+        RuntimeWork before = runtimeWork();
+        return processes().measure(() -> run(load)).with(runtimeWork().since(before));
+    }
+
+    private RuntimeWork runtimeWork() throws IOException {
+        long allocatedBytes = 0;
+        long compilerMillis = 0;
+        for (NodeProcess node : nodes) {
+            allocatedBytes += node.number("allocated");
+            compilerMillis += node.number("compiler");
+        }
+        return new RuntimeWork(allocatedBytes, compilerMillis);
+    }
+
+    /**
+     * Gives the JIT compiler time for all kinds of loads. Each kind comes early, because a new branch makes Java
+     * discard compiled code. Most loads have small batches, because code that runs once for a batch is compiled last.
+     */
+    void warmUp(int seconds) throws IOException {
+        List<Integer> clients = List.of(1_024, 1, 256, 64, 1, 8, 1, 64, 1, 1_024, 8, 1);
+        for (int second = 0; second < seconds; second++) {
+            run(Load.closed(
+                    clients.get(second % clients.size()), second == 2 ? LibraryRun.LARGE : LibraryRun.SMALL, 1));
+        }
+    }
+
     /** Returns the size of all commands so far. */
     long commandBytes() {
         return commandBytes;
@@ -99,12 +132,22 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (NodeProcess node : nodes) {
-            node.close();
+        try {
+            for (NodeProcess node : nodes) {
+                node.close();
+            }
+        } finally {
+            nodes.forEach(NodeProcess::kill);
         }
     }
 
-    private NodeProcess leader() throws IOException {
+    List<NodeProcess> followers() throws IOException {
+        List<NodeProcess> followers = new ArrayList<>(nodes);
+        followers.remove(leader());
+        return followers;
+    }
+
+    NodeProcess leader() throws IOException {
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < LIMIT_NANOS) {
             for (NodeProcess node : nodes) {

@@ -7,10 +7,13 @@ import io.jangada.bench.report.Chart.Point;
 import io.jangada.bench.report.Table;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,12 @@ final class Comparison {
     /** The successful trials of each system, in the order of the report. */
     private final Map<String, List<Trial>> trials = new LinkedHashMap<>();
 
+    private final List<MachineLimits> limits = new ArrayList<>();
+
+    void addLimits(List<MachineLimits> measured) {
+        limits.addAll(measured);
+    }
+
     void add(String system, Trial trial) {
         trials.computeIfAbsent(system, unused -> new ArrayList<>()).add(trial);
     }
@@ -28,6 +37,7 @@ final class Comparison {
     List<Table> tables() {
         List<Table> tables = new ArrayList<>();
         steps().map(Step::section).distinct().forEach(section -> tables.add(table(section)));
+        tables.add(limits());
         tables.add(resources());
         tables.add(settings());
         return tables;
@@ -70,8 +80,10 @@ final class Comparison {
 
     private Table table(Section section) {
         List<String> columns = new ArrayList<>(section.columns());
-        columns.addAll(List.of("system", "per second", "ratio", "p50 µs", "p99 µs", "p99.9 µs", "max µs"));
-        columns.add("CPU s per 100,000");
+        Set<Figure> figures = EnumSet.complementOf(EnumSet.of(Figure.RATE));
+        figures.remove(section.equals(Section.SERVERS) ? Figure.COMPILER : Figure.CLIENT_CPU);
+        columns.addAll(List.of("system", Figure.RATE.title, "times slower"));
+        figures.forEach(figure -> columns.add(figure.title));
         List<List<@Nullable Object>> rows = new ArrayList<>();
         steps(section).forEach(step -> {
             Map<String, List<Measured>> results = results(step);
@@ -79,40 +91,67 @@ final class Comparison {
             results.forEach((system, measured) -> {
                 List<@Nullable Object> row = new ArrayList<>(step.labels());
                 double perSecond = median(measured, Load.Result::perSecond);
-                row.addAll(List.of(
-                        system,
-                        perSecond,
-                        perSecond / first,
-                        median(measured, Load.Result::median),
-                        median(measured, Load.Result::p99),
-                        median(measured, Load.Result::p999),
-                        median(measured, Load.Result::longest),
-                        Medians.of(measured, Measured::cpuSecondsPer100000)));
+                row.addAll(List.of(system, perSecond, first / perSecond));
+                figures.forEach(figure -> row.add(Medians.ofKnown(measured, figure::of)));
                 rows.add(row);
             });
         });
         return new Table(section.title(), section.explanation(), columns, rows);
     }
 
+    private Table limits() {
+        List<Measured> single = results(LibraryRun.SINGLE).get(Library.JANGADA.title());
+        List<Measured> bulk = results(LibraryRun.BULK).get(Library.JANGADA.title());
+        List<List<@Nullable Object>> rows = new ArrayList<>();
+        limits.stream().collect(Collectors.groupingBy(MachineLimits::direct)).forEach((direct, all) -> {
+            double sync = Medians.of(all, MachineLimits::syncMicros);
+            double roundTrip = Medians.of(all, MachineLimits::roundTripMicros);
+            double rate = Medians.of(all, MachineLimits::bytesPerSecond);
+            double mostCommands = rate / Cluster.NODES / LibraryRun.LARGE;
+            rows.add(Arrays.asList(
+                    direct ? "direct" : "through the file cache",
+                    sync,
+                    roundTrip,
+                    rate / 1e6,
+                    single == null ? null : median(single, Load.Result::median) / (sync + roundTrip),
+                    bulk == null ? null : 100 * median(bulk, Load.Result::perSecond) / mostCommands));
+        });
+        return new Table(
+                "Limits of the machine",
+                "Three threads overwrite their own files and sync after each small write, or after each MiB. The last"
+                        + " columns compare Jangada with them: its p50 with one command in progress, and the bytes"
+                        + " that its three nodes store with commands of 4 KiB.",
+                List.of(
+                        "writes",
+                        "sync µs",
+                        "round trip µs",
+                        "sequential MB/s",
+                        "p50 / (sync + round trip)",
+                        "% of sequential"),
+                rows);
+    }
+
     private Table resources() {
         List<List<@Nullable Object>> rows = new ArrayList<>();
-        trials.forEach((system, all) -> {
-            List<Double> syncs = all.stream()
-                    .flatMap(trial -> Stream.ofNullable(trial.syncsPerCommand()))
-                    .toList();
-            rows.add(Arrays.asList(
-                    system,
-                    syncs.isEmpty() ? null : Medians.of(syncs, Double::doubleValue),
-                    Medians.of(all, Trial::peakMebibytes),
-                    Medians.of(all, trial -> trial.diskBytes() / MEBIBYTE),
-                    Medians.of(all, trial -> (double) trial.diskBytes() / trial.commandBytes())));
-        });
+        trials.forEach((system, all) -> rows.add(Arrays.asList(
+                system,
+                Medians.ofKnown(all, Trial::syncsPerCommand),
+                Medians.of(all, Trial::peakMebibytes),
+                Medians.of(all, trial -> trial.diskBytes() / MEBIBYTE),
+                Medians.of(all, trial -> (double) trial.diskBytes() / trial.commandBytes()),
+                Medians.of(all, trial -> (double) trial.writtenBytes() / trial.commandBytes() / Cluster.NODES))));
         return new Table(
                 "Durability and resources",
                 "Syncs are the system calls that make files durable, counted with strace on all nodes while one command"
                         + " is in progress. A durable command needs at least 2, on a majority. Memory and disk are the"
                         + " sums of all nodes.",
-                List.of("system", "syncs per command", "peak memory MiB", "disk MiB", "disk per byte of commands"),
+                List.of(
+                        "system",
+                        "syncs per command",
+                        "peak memory MiB",
+                        "disk MiB",
+                        "disk per byte of commands",
+                        "written per byte and node"),
                 rows);
     }
 

@@ -1,19 +1,13 @@
 package io.jangada.bench.group;
 
-import io.jangada.bench.BenchCommand;
-import io.jangada.bench.report.HtmlReport;
-import io.jangada.bench.report.JsonReport;
-import io.jangada.bench.report.MarkdownReport;
 import io.jangada.bench.report.Report;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,8 +15,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "jangada bench",
         description = "Measures how fast three nodes on this machine replicate commands. Each command is durable on a"
-                + " majority of the nodes before its result counts. Needs 4 GiB of disk.")
-public final class ComparisonBench extends BenchCommand {
+                + " majority of the nodes before its result counts. Needs 4 GiB of disk, or 20 GiB with --compare.")
+public final class ComparisonBench extends ReportCommand {
     @Option(
             names = "--compare",
             paramLabel = "NAME",
@@ -31,18 +25,20 @@ public final class ComparisonBench extends BenchCommand {
                     + " compared with the server of Jangada.")
     private List<String> names = List.of();
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Also writes the results as JSON.")
-    private @Nullable Path json;
-
-    @Option(names = "--html", paramLabel = "FILE", description = "Also writes the results as a web page with charts.")
-    private @Nullable Path html;
+    @Option(
+            names = "--only",
+            paramLabel = "PART",
+            split = ",",
+            description = "The loads to measure (default: all). For libraries: closed, and open, which includes closed."
+                    + " For servers: put, range, txn.")
+    private Set<Part> parts = EnumSet.allOf(Part.class);
 
     @Option(
             names = "--server-warm-up",
             paramLabel = "SECONDS",
             defaultValue = "180",
             description = "Time after which servers are measured again (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+    private int serverWarmUpSeconds;
 
     private ComparisonBench() {
         super(3, 3);
@@ -53,85 +49,58 @@ public final class ComparisonBench extends BenchCommand {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        Set<SystemUnderTest> systems = systems();
-        int rounds = rounds();
+    Report measure() throws IOException, InterruptedException {
+        Set<Library> libraries = libraries();
+        int warmUp = warmUpSeconds(libraries.size() > 1);
+        int heap = libraryHeapMebibytes();
         int seconds = seconds();
-        requireWritable("--json", json);
-        requireWritable("--html", html);
+        List<SystemUnderTest> systems = new ArrayList<>();
+        if (parts.contains(Part.CLOSED) || parts.contains(Part.OPEN)) {
+            libraries.forEach(library -> systems.add(new LibraryRun(library, heap, warmUp, parts.contains(Part.OPEN))));
+        }
+        List<EtcdServer> servers = servers();
+        systems.addAll(servers);
+        if (systems.isEmpty()) {
+            throw invalid("--only has only loads for servers; add --compare etcd");
+        }
+        if (!servers.isEmpty()) {
+            attempt(1, "the warm-up of the client", () -> EtcdServer.warmUpClient(folder()));
+        }
         Comparison comparison = new Comparison();
-        List<String> facts = new ArrayList<>(facts(rounds, seconds));
-        if (names.contains(EtcdServer.ETCD)) {
-            EtcdServer.warmUpClient(folder());
-        }
-        List<String> failures = measure(systems, rounds, seconds, comparison);
-        facts.addAll(failures);
-        Report report = new Report("Comparison", facts, comparison.tables(), comparison.charts());
-        System.out.print(MarkdownReport.of(report));
-        if (json != null) {
-            Files.writeString(json, JsonReport.of(report));
-        }
-        if (html != null) {
-            Files.writeString(html, HtmlReport.of(report));
-        }
-        return failures.isEmpty() ? 0 : 1;
-    }
-
-    /** Runs all trials and returns a description of each failure. A failed trial does not end the others. */
-    private List<String> measure(Set<SystemUnderTest> systems, int rounds, int seconds, Comparison comparison)
-            throws InterruptedException {
-        List<String> failures = new ArrayList<>();
-        for (int round = 1; round <= rounds; round++) {
+        for (int round = 1; round <= rounds(); round++) {
+            attempt(round, "the limits of the machine", () -> comparison.addLimits(MachineLimits.measure(folder())));
             for (SystemUnderTest system : systems) {
-                System.err.println("Round " + round + " of " + rounds + ": " + system.title());
-                try {
-                    comparison.add(system.title(), system.run(folder(), seconds));
-                } catch (IOException | IllegalStateException | CompletionException e) {
-                    failures.add("Round " + round + " of " + system.title() + " has failed: " + e.getMessage());
-                    System.err.println(failures.get(failures.size() - 1));
-                }
+                attempt(round, system.title(), () -> comparison.add(system.title(), system.run(folder(), seconds)));
             }
         }
-        return failures;
+        String method = "The systems have three nodes and take turns. Libraries warm up for " + warmUp + " s.";
+        return new Report("Comparison", facts(method), comparison.tables(), comparison.charts());
     }
 
-    private Set<SystemUnderTest> systems() {
-        Set<SystemUnderTest> systems = new LinkedHashSet<>(List.of(Library.JANGADA));
+    private Set<Library> libraries() {
+        Set<Library> libraries = new LinkedHashSet<>(List.of(Library.JANGADA));
         for (String name : names) {
-            if (name.equals(EtcdServer.ETCD)) {
-                String jangada = System.getProperty(EtcdServer.JANGADA, "bin/etcd");
-                int warmUp = positive("--server-warm-up", warmUpSeconds);
-                systems.add(new EtcdServer("jangada server", jangada, warmUp));
-                systems.add(new EtcdServer("etcd", EtcdServer.ETCD, warmUp));
-            } else {
-                systems.add(Library.of(name)
+            if (!name.equals(EtcdServer.ETCD)) {
+                libraries.add(Library.of(name)
                         .orElseThrow(() -> invalid("--compare has the unknown system '" + name
                                 + "'; the known ones are jraft, ratis, microraft and etcd")));
             }
         }
-        return systems;
+        return libraries;
     }
 
-    private List<String> facts(int rounds, int seconds) throws IOException {
+    private List<EtcdServer> servers() {
+        List<EtcdRequest> requests = Stream.of(EtcdRequest.values())
+                .filter(request -> parts.contains(request.part))
+                .toList();
+        if (!names.contains(EtcdServer.ETCD) || requests.isEmpty()) {
+            return List.of();
+        }
+        String jangada = System.getProperty(EtcdServer.JANGADA, "bin/etcd");
+        int warmUp = positive("--server-warm-up", serverWarmUpSeconds);
+        String options = heapMebibytes().map(heap -> "-Xmx" + heap + "m").orElse("");
         return List.of(
-                "Machine: " + Runtime.getRuntime().availableProcessors() + " cores, " + System.getProperty("os.name")
-                        + " " + System.getProperty("os.version") + ", Java " + System.getProperty("java.version")
-                        + ", file system " + Files.getFileStore(folder()).type(),
-                "Each system has three processes on this machine. Those of libraries have the Java options "
-                        + String.join(" ", Library.JAVA_OPTIONS) + ", and the process of the leader creates the load.",
-                "The figures are medians. Rounds: " + rounds + ". Each round starts all systems one after the other"
-                        + " with empty folders, and measures each load for " + seconds + " s.",
-                "At the end of each trial, all nodes of a system had the same data.");
-    }
-
-    /** Finds a mistake in the path before the measurement instead of after it. */
-    private void requireWritable(String option, @Nullable Path file) {
-        if (file == null) {
-            return;
-        }
-        Path folder = file.toAbsolutePath().getParent();
-        if (Files.isDirectory(file) || folder == null || !Files.isWritable(folder)) {
-            throw invalid(option + " is " + file + ", which cannot be written; name a file in an existing folder");
-        }
+                new EtcdServer("jangada server", jangada, warmUp, requests, options),
+                new EtcdServer("etcd", EtcdServer.ETCD, warmUp, requests, ""));
     }
 }

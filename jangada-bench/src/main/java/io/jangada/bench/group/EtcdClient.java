@@ -90,6 +90,7 @@ final class EtcdClient implements AutoCloseable {
 
     /** Creates all keys. */
     void createKeys(int bytes) {
+        writtenBytes.addAndGet((long) KEYS * bytes);
         for (int from = 0; from < KEYS; from += PUTS_IN_A_TRANSACTION) {
             TxnRequest.Builder puts = TxnRequest.newBuilder();
             for (int number = from; number < from + PUTS_IN_A_TRANSACTION; number++) {

@@ -12,12 +12,13 @@ final class EtcdCluster implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long CLOSE_SECONDS = 30;
 
     private final List<Process> members = new ArrayList<>();
     private final EtcdClient client;
+    private final List<Integer> clientPorts;
 
     private EtcdCluster(List<Integer> clientPorts) {
+        this.clientPorts = clientPorts;
         client = new EtcdClient(clientPorts);
     }
 
@@ -67,21 +68,23 @@ final class EtcdCluster implements AutoCloseable {
         return new Processes(members.stream().map(Process::toHandle).toList());
     }
 
-    @Override
-    public void close() throws IOException {
-        client.close();
-        members.forEach(Process::destroy);
-        try {
-            for (Process member : members) {
-                if (!member.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                    throw new IOException("a server did not stop within " + CLOSE_SECONDS + " seconds");
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            members.forEach(Process::destroyForcibly);
+    /** Returns the bytes that all members have allocated on their heaps. */
+    long allocatedBytes() throws IOException {
+        long sum = 0;
+        for (int member = 0; member < MEMBERS; member++) {
+            Process process = members.get(member);
+            boolean java = process.info().command().orElse("").endsWith("/java");
+            sum += java ? ServerAllocation.ofJava(process.pid()) : ServerAllocation.ofGo(url(clientPorts.get(member)));
         }
+        return sum;
+    }
+
+    /** Kills the members. In an orderly stop, the leader would wait for a leadership transfer to a stopped member. */
+    @Override
+    public void close() {
+        client.close();
+        members.forEach(Process::destroyForcibly);
+        members.forEach(member -> member.onExit().join());
     }
 
     private void awaitReady(Path folder) throws IOException {

@@ -10,19 +10,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** The kinds of measured requests. Each uses one existing key. */
 enum EtcdRequest {
-    PUT("put") {
+    PUT("put", Part.PUT) {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             return server.call(PUT_PATH, put(key, value));
         }
     },
-    LINEARIZABLE_RANGE("linearizable range") {
+    LINEARIZABLE_RANGE("linearizable range", Part.RANGE) {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             return server.call(RANGE_PATH, range(key));
         }
     },
-    SERIALIZABLE_RANGE("serializable range") {
+    SERIALIZABLE_RANGE("serializable range", Part.RANGE) {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             RangeRequest request = range(key).toBuilder().setSerializable(true).build();
@@ -30,7 +30,7 @@ enum EtcdRequest {
         }
     },
     /** Reads and writes a key if it exists, like an update of a counter or a lock. */
-    TRANSACTION("transaction") {
+    TRANSACTION("transaction", Part.TXN) {
         @Override
         CompletableFuture<?> send(GrpcConnection server, ByteString key, ByteString value) {
             TxnRequest request = TxnRequest.newBuilder()
@@ -51,9 +51,11 @@ enum EtcdRequest {
     static final String TXN_PATH = "/etcdserverpb.KV/Txn";
 
     final String title;
+    final Part part;
 
-    EtcdRequest(String title) {
+    EtcdRequest(String title, Part part) {
         this.title = title;
+        this.part = part;
     }
 
     /** Sends a request. The result completes with the answer. */

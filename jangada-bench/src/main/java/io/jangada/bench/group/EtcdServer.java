@@ -16,15 +16,17 @@ import java.util.concurrent.TimeUnit;
  *
  * @param program the path or the name of the program
  * @param warmUpSeconds the time after the start when everything is measured again
+ * @param javaOptions options for the server of Jangada; may be empty
  */
-record EtcdServer(String title, String program, int warmUpSeconds) implements SystemUnderTest {
+record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequest> requests, String javaOptions)
+        implements SystemUnderTest {
     /** The system property with the path of {@code bin/etcd}, set by the start script. */
     static final String JANGADA = "jangada.bench.server";
 
     static final String ETCD = "etcd";
 
     private static final int BYTES = 256;
-    private static final List<Integer> CLIENTS = List.of(1, 64, 1_024);
+    private static final int MOST_CLIENTS = 1_024;
 
     /** With this limit, the first measurements end in the first minute. */
     private static final int MOST_SECONDS = 4;
@@ -37,7 +39,15 @@ record EtcdServer(String title, String program, int warmUpSeconds) implements Sy
      * wait for Java to compile the client.
      */
     static void warmUpClient(Path parent) throws IOException, InterruptedException {
-        new EtcdServer("warm-up", ETCD, 2 * EtcdRequest.values().length * CLIENTS.size()).run(parent, 1);
+        Path folder = BenchFolder.begin(parent);
+        try (EtcdCluster cluster = EtcdCluster.start(List.of(ETCD), folder)) {
+            for (EtcdRequest request : EtcdRequest.values()) {
+                load(cluster, request, MOST_CLIENTS, 1);
+                load(cluster, request, 1, 1);
+            }
+        } finally {
+            BenchFolder.end(folder);
+        }
     }
 
     @Override
@@ -47,42 +57,57 @@ record EtcdServer(String title, String program, int warmUpSeconds) implements Sy
         Map<Step, Measured> steps = new LinkedHashMap<>();
         Double syncs;
         long peakMebibytes;
+        long valueBytes;
         long writtenBytes;
         try {
             long begin = System.nanoTime();
-            List<String> command = new ArrayList<>(List.of(program));
+            List<String> command = new ArrayList<>(List.of("env", "JANGADA_JAVA_OPTS=" + javaOptions, program));
             command.addAll(FLAGS);
             try (EtcdCluster cluster = EtcdCluster.start(command, folder)) {
                 cluster.client().createKeys(BYTES);
                 int each = Math.min(seconds, MOST_SECONDS);
-                measure(cluster, each, "first minute", steps);
+                measure(cluster, each, false, steps);
                 while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(warmUpSeconds)) {
-                    measure(cluster, 1, "", new LinkedHashMap<>());
+                    load(cluster, EtcdRequest.PUT, MOST_CLIENTS, 1);
                 }
-                measure(cluster, each, "after " + warmUpSeconds + " s", steps);
+                measure(cluster, each, true, steps);
                 peakMebibytes = cluster.processes().peakMebibytes();
                 syncs = cluster.processes()
-                        .syncsPerCommand(folder.resolve("syncs"), () -> load(cluster, EtcdRequest.PUT, 1, each));
+                        .syncsPerCommand(folder.resolve("syncs"), () -> load(cluster, EtcdRequest.PUT, 1, 1));
                 cluster.client().requireEqualMembers();
-                writtenBytes = cluster.client().writtenBytes();
+                valueBytes = cluster.client().writtenBytes();
+                writtenBytes = cluster.processes().writtenBytes();
             }
-            String settings =
-                    (program.equals(ETCD) ? version : "this version") + ", defaults and " + String.join(" ", FLAGS);
-            return new Trial(settings, steps, syncs, peakMebibytes, writtenBytes, BenchFolder.bytes(folder));
+            String settings = (program.equals(ETCD) ? version : "this version") + ", defaults and "
+                    + String.join(" ", FLAGS) + " " + javaOptions;
+            return new Trial(
+                    settings.strip(), steps, syncs, peakMebibytes, valueBytes, BenchFolder.bytes(folder), writtenBytes);
         } finally {
             BenchFolder.end(folder);
         }
     }
 
-    private static void measure(EtcdCluster cluster, int seconds, String time, Map<Step, Measured> steps)
+    private void measure(EtcdCluster cluster, int seconds, boolean warm, Map<Step, Measured> steps)
             throws IOException, InterruptedException {
-        for (EtcdRequest request : EtcdRequest.values()) {
-            for (int clients : CLIENTS) {
+        String time = warm ? "after " + warmUpSeconds + " s" : "first minute";
+        for (EtcdRequest request : requests) {
+            // The highest load follows the warm-up directly, so that a server cannot first finish its background work.
+            for (int clients : warm ? List.of(MOST_CLIENTS, 64, 1) : List.of(1, 64, MOST_CLIENTS)) {
+                Measured measured = cluster.processes().measure(() -> load(cluster, request, clients, seconds));
                 steps.put(
                         new Step(Section.SERVERS, time, request.title, clients),
-                        cluster.processes().measure(() -> load(cluster, request, clients, seconds)));
+                        warm && clients == MOST_CLIENTS ? withAllocation(measured, cluster, request) : measured);
             }
         }
+    }
+
+    /** Uses a separate load, because the servers are idle for a second while their allocation is read. */
+    private static Measured withAllocation(Measured measured, EtcdCluster cluster, EtcdRequest request)
+            throws IOException, InterruptedException {
+        long before = cluster.allocatedBytes();
+        long operations = load(cluster, request, MOST_CLIENTS, 1).operations();
+        long each = (cluster.allocatedBytes() - before) / Math.max(1, operations);
+        return each > 0 ? measured.with(new RuntimeWork(each * measured.result().operations(), null)) : measured;
     }
 
     private static Load.Result load(EtcdCluster cluster, EtcdRequest request, int clients, int seconds)

@@ -8,14 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A node of Jangada with its default settings. */
+/** A node of Jangada with its default settings, unless a scenario changes them through {@link NodeControl}. */
 final class JangadaNode implements BenchedNode {
     private final CommandCount commands = new CommandCount();
     private final RaftNode<Boolean> node;
+    private final NodeControl control;
 
     private JangadaNode(int self, Path folder, List<Integer> ports) throws IOException {
-        Jangada<Boolean> builder =
-                Jangada.builder(new CountingMachine(commands)).directory(folder);
+        CountingMachine machine = new CountingMachine(commands);
+        Jangada<Boolean> builder = Jangada.builder(machine).directory(folder);
         for (int number = 1; number <= ports.size(); number++) {
             String address = "127.0.0.1:" + ports.get(number - 1);
             if (number == self) {
@@ -24,7 +25,8 @@ final class JangadaNode implements BenchedNode {
                 builder.peer(NodeId.of(number), address);
             }
         }
-        node = builder.start();
+        control = new NodeControl(builder, machine, folder);
+        node = control.node();
     }
 
     public static void main(String[] args) throws Exception {
@@ -43,12 +45,19 @@ final class JangadaNode implements BenchedNode {
 
     @Override
     public CompletableFuture<?> propose(byte[] command) {
-        return node.propose(command).toCompletableFuture();
+        return node.propose(command);
     }
 
     @Override
     public String state() {
         return commands.toString();
+    }
+
+    @Override
+    public String control(String request, String argument) throws InterruptedException {
+        return request.equals("applied")
+                ? Long.toString(commands.snapshot().count())
+                : control.answer(request, argument);
     }
 
     @Override

@@ -19,6 +19,11 @@ record Load(int clients, int bytes, int seconds, long perSecond) {
         return new Load(clients, bytes, seconds, 0);
     }
 
+    /** Returns a load of exactly this number of commands, which are all due in the first second. */
+    static Load counted(long commands, int bytes) {
+        return new Load(LibraryRun.OPEN_LOOP_CLIENTS, bytes, 1, commands);
+    }
+
     /** Reads what {@link #toString} has written. */
     static Load of(String text) {
         String[] parts = text.split(" ", -1);

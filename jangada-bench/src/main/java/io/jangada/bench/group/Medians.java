@@ -1,7 +1,13 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.report.Table;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Computes medians of repetitions. */
 final class Medians {
@@ -18,5 +24,38 @@ final class Medians {
         }
         double[] sorted = all.stream().mapToDouble(value).sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+
+    /** Returns the median of the values that are not null, or null if there is none. */
+    static <T> @Nullable Double ofKnown(Collection<T> all, Function<T, @Nullable Double> value) {
+        List<Double> known = all.stream()
+                .flatMap(element -> Stream.ofNullable(value.apply(element)))
+                .toList();
+        return known.isEmpty() ? null : of(known, Double::doubleValue);
+    }
+
+    /** Merges tables with the same rows. Fractions are medians. Integers are maxima, so a rare event stays visible. */
+    static Table ofTables(List<Table> rounds) {
+        Table first = rounds.get(0);
+        List<List<@Nullable Object>> rows = new ArrayList<>();
+        for (int row = 0; row < first.rows().size(); row++) {
+            List<@Nullable Object> cells = new ArrayList<>();
+            for (int column = 0; column < first.columns().size(); column++) {
+                cells.add(ofCell(rounds, row, column));
+            }
+            rows.add(cells);
+        }
+        return new Table(first.title(), first.explanation(), first.columns(), rows);
+    }
+
+    private static @Nullable Object ofCell(List<Table> rounds, int row, int column) {
+        List<Object> values = rounds.stream()
+                .flatMap(table -> Stream.ofNullable(table.rows().get(row).get(column)))
+                .toList();
+        Object first = values.isEmpty() ? null : values.get(0);
+        if (first instanceof Integer) {
+            return values.stream().mapToInt(Integer.class::cast).max().orElseThrow();
+        }
+        return first instanceof Double ? of(values, Double.class::cast) : first;
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.bench.group;
 
-import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,30 +11,29 @@ import java.util.concurrent.TimeUnit;
 /** A running {@link NodeProgram}. */
 final class NodeProcess implements AutoCloseable {
     private static final long CLOSE_SECONDS = 20;
+    private static final long CATCH_UP_MINUTES = 3;
+    private static final long POLL_MILLIS = 10;
 
     private static final int MAX_ERROR_LINES = 40;
 
-    private final Process process;
-    private final BufferedWriter in;
-    private final BufferedReader out;
+    private final ProcessBuilder builder;
     private final Path errors;
+    private Process process;
 
-    private NodeProcess(Process process, Path errors) {
-        this.process = process;
-        this.in = process.outputWriter();
-        this.out = process.inputReader();
+    private NodeProcess(List<String> command, Path errors) throws IOException {
+        this.builder = new ProcessBuilder(command).redirectError(errors.toFile());
         this.errors = errors;
+        this.process = builder.start();
     }
 
     /** Starts the node with this number, from 1, in a subfolder of {@code folder}. */
-    static NodeProcess start(Library library, int number, Path folder, List<Integer> ports) throws IOException {
-        List<String> command = new ArrayList<>(library.command());
+    static NodeProcess start(List<String> program, int number, Path folder, List<Integer> ports) throws IOException {
+        List<String> command = new ArrayList<>(program);
         command.add(Integer.toString(number));
         command.add(folder.resolve("node-" + number).toString());
         ports.forEach(port -> command.add(port.toString()));
         Path errors = folder.resolve("node-" + number + ".log");
-        return new NodeProcess(
-                new ProcessBuilder(command).redirectError(errors.toFile()).start(), errors);
+        return new NodeProcess(command, errors);
     }
 
     /**
@@ -44,10 +42,11 @@ final class NodeProcess implements AutoCloseable {
      * @throws IOException if the request has failed or the node has ended; the message has the reason
      */
     String ask(String request) throws IOException {
+        BufferedWriter in = process.outputWriter();
         in.write(request);
         in.newLine();
         in.flush();
-        String answer = out.readLine();
+        String answer = process.inputReader().readLine();
         if (answer == null) {
             throw new IOException("a node has ended: " + lastLines(errors));
         }
@@ -55,6 +54,50 @@ final class NodeProcess implements AutoCloseable {
             throw new IOException(answer.substring(NodeProgram.FAILED.length()));
         }
         return answer;
+    }
+
+    /** Sends a request whose answer is a number. */
+    long number(String request) throws IOException {
+        return Long.parseLong(ask(request));
+    }
+
+    /** Waits until a node of Jangada has applied this number of commands. */
+    void awaitApplied(long commands) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        while (number("applied") < commands) {
+            if (System.nanoTime() - begin > TimeUnit.MINUTES.toNanos(CATCH_UP_MINUTES)) {
+                throw new IOException("a node has not caught up within " + CATCH_UP_MINUTES + " minutes");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Stops all threads of the process. Its connections stay open. */
+    void pause() throws IOException, InterruptedException {
+        signal("STOP");
+    }
+
+    void resume() throws IOException, InterruptedException {
+        signal("CONT");
+    }
+
+    private void signal(String name) throws IOException, InterruptedException {
+        if (new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new IOException("cannot send the signal " + name + " to a node: " + lastLines(errors));
+        }
+    }
+
+    /** Ends the process as a crash does. */
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Starts a killed node with its folder. The next request waits for the start. */
+    void restart() throws IOException {
+        process = builder.start();
     }
 
     /** Returns the end of a log, which has the reason why a process has ended. */
@@ -71,7 +114,7 @@ final class NodeProcess implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            in.close();
+            process.outputWriter().close();
             if (!process.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException("a node did not stop within " + CLOSE_SECONDS + " seconds");
             }

@@ -1,12 +1,17 @@
 package io.jangada.bench.group;
 
+import com.sun.management.ThreadMXBean;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
 
 /**
  * Runs a {@link BenchedNode} in this process.
@@ -15,12 +20,18 @@ import java.util.List;
  *
  * <ul>
  *   <li>{@code settings}, {@code leads}, {@code state}: the result of the method with this name
- *   <li>{@code load} with a {@link Load}: executes the load and returns the {@link Load.Result}, or {@link #FAILED} and
- *       the reason
+ *   <li>{@code allocated}, {@code compiler}: the values of {@link RuntimeWork} since the start
+ *   <li>{@code load} with a {@link Load}: executes the load and returns the {@link Load.Result}
+ *   <li>others: see {@link BenchedNode#control}
  * </ul>
+ *
+ * <p>If a request fails, the answer is {@link #FAILED} and the reason.
  */
 public final class NodeProgram {
     static final String FAILED = "failed: ";
+
+    /** Keeps the last value of threads that have ended, so that the sum never decreases. */
+    private static final Map<Long, Long> ALLOCATED_BY_THREAD = new HashMap<>();
 
     private NodeProgram() {}
 
@@ -53,20 +64,30 @@ public final class NodeProgram {
         System.exit(0);
     }
 
-    private static String answer(BenchedNode node, String request) throws InterruptedException {
-        return switch (request) {
-            case "settings" -> node.settings();
-            case "leads" -> Boolean.toString(node.leads());
-            case "state" -> node.state();
-            default -> load(node, Load.of(request.substring("load ".length())));
-        };
-    }
-
-    private static String load(BenchedNode node, Load load) throws InterruptedException {
+    private static String answer(BenchedNode node, String line) throws InterruptedException {
+        String request = line.split(" ", 2)[0];
+        String argument = line.substring(request.length()).strip();
         try {
-            return load.run(node::propose).toString();
-        } catch (IllegalStateException e) {
+            return switch (request) {
+                case "settings" -> node.settings();
+                case "leads" -> Boolean.toString(node.leads());
+                case "state" -> node.state();
+                case "allocated" -> Long.toString(allocatedBytes());
+                case "compiler" ->
+                    Long.toString(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
+                case "load" -> Load.of(argument).run(node::propose).toString();
+                default -> node.control(request, argument);
+            };
+        } catch (IllegalStateException | CompletionException e) {
             return FAILED + String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
         }
+    }
+
+    private static long allocatedBytes() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        for (long id : threads.getAllThreadIds()) {
+            ALLOCATED_BY_THREAD.merge(id, threads.getThreadAllocatedBytes(id), Math::max);
+        }
+        return ALLOCATED_BY_THREAD.values().stream().mapToLong(Long::longValue).sum();
     }
 }

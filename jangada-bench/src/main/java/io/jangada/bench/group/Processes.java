@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** The running processes of a system, and the resources that they have used so far. */
 record Processes(List<ProcessHandle> handles) {
 
+    static Processes current() {
+        return new Processes(List.of(ProcessHandle.current()));
+    }
+
     Duration cpuTime() {
         return handles.stream()
                 .map(handle -> handle.info().totalCpuDuration().orElse(Duration.ZERO))
@@ -18,13 +22,22 @@ record Processes(List<ProcessHandle> handles) {
 
     /** Returns the sum of the largest memory of each process, in MiB; 0 if the system does not report it. */
     long peakMebibytes() throws IOException {
+        return sum("status", "VmHWM:") >> 10;
+    }
+
+    /** Returns the bytes that the processes have written to disks; 0 if the system does not report them. */
+    long writtenBytes() throws IOException {
+        return sum("io", "write_bytes:") - sum("io", "cancelled_write_bytes:");
+    }
+
+    private long sum(String file, String label) throws IOException {
         long sum = 0;
         for (ProcessHandle handle : handles) {
-            Path status = Path.of("/proc", Long.toString(handle.pid()), "status");
+            Path status = Path.of("/proc", Long.toString(handle.pid()), file);
             if (Files.exists(status)) {
                 sum += Files.readAllLines(status).stream()
-                        .filter(line -> line.startsWith("VmHWM:"))
-                        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
+                        .filter(line -> line.startsWith(label))
+                        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                         .sum();
             }
         }
@@ -54,8 +67,9 @@ record Processes(List<ProcessHandle> handles) {
     /** Runs a load and adds the CPU time. */
     Measured measure(Execution load) throws IOException, InterruptedException {
         Duration before = cpuTime();
+        Duration clientBefore = current().cpuTime();
         Load.Result result = load.run();
-        return new Measured(result, cpuTime().minus(before));
+        return new Measured(result, cpuTime().minus(before), current().cpuTime().minus(clientBefore), null);
     }
 
     /** Executes a load and returns its result. */

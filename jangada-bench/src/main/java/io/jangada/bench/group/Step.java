@@ -30,10 +30,15 @@ record Step(Section section, List<Object> labels) {
                         + " of the same system. The latency begins when a command is due, even if it is sent later.",
                 List.of("% of peak"));
 
+        static final Section COLD = new Section(
+                "Before the warm-up",
+                "The first load after the start, while Java compiles the code.",
+                CLOSED_LOOP.columns());
+
         static final Section SERVERS = new Section(
                 "Servers",
                 "A client sends requests to the leader through the etcd API, first in the first minute after"
-                        + " the start, and again after some minutes of load. 100,000 keys have 256 random bytes.",
+                        + " the start, and again after some minutes of puts. 100,000 keys have 256 random bytes.",
                 List.of("time", "request", "in progress"));
     }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param peakMebibytes the sum of the largest memory of each node
  * @param commandBytes the size of all commands
  * @param diskBytes the size of all files of all nodes at the end
+ * @param writtenBytes the bytes that all nodes have written to the disk
  */
 record Trial(
         String settings,
@@ -20,4 +21,5 @@ record Trial(
         @Nullable Double syncsPerCommand,
         long peakMebibytes,
         long commandBytes,
-        long diskBytes) {}
+        long diskBytes,
+        long writtenBytes) {}

@@ -26,19 +26,37 @@ final class ComparisonTest {
         Table table = comparison.tables().get(0);
 
         assertThat(table.columns().subList(0, 5))
-                .containsExactly("in progress", "bytes", "system", "per second", "ratio");
+                .containsExactly("in progress", "bytes", "system", "per second", "times slower");
         assertThat(table.rows()).hasSize(2);
         assertThat(table.rows().get(0)).startsWith(64, 256, "first", 2_000.0, 1.0);
-        assertThat(table.rows().get(1)).startsWith(64, 256, "second", 500.0, 0.25);
+        assertThat(table.rows().get(1)).startsWith(64, 256, "second", 500.0, 4.0);
     }
 
     @Test
-    void cpuTimeRefersTo100000Commands() {
+    void costsReferToTheNumberOfCommands() {
         Comparison comparison = new Comparison();
         comparison.add("system", trial(CLOSED, 1_000));
 
-        // 2 seconds for 50,000 commands.
-        assertThat(comparison.tables().get(0).rows().get(0)).endsWith(4.0);
+        // 2 seconds and 5 MB for 50,000 commands.
+        assertThat(comparison.tables().get(0).rows().get(0)).endsWith(4.0, 100.0, 7.0);
+    }
+
+    @Test
+    void serversShowTheCpuTimeOfTheClient() {
+        Comparison comparison = new Comparison();
+        comparison.add("system", trial(new Step(Section.SERVERS, "first minute", "put", 1), 1_000));
+
+        assertThat(comparison.tables().get(0).rows().get(0)).endsWith(4.0, 2.0, 100.0);
+    }
+
+    @Test
+    void limitsCountTheBytesOfAllThreeNodes() {
+        Comparison comparison = new Comparison();
+        comparison.add("jangada", trial(LibraryRun.SINGLE, 1));
+        comparison.add("jangada", trial(LibraryRun.BULK, 500));
+        comparison.addLimits(List.of(new MachineLimits(true, 4, 1, 3 * 4_096 * 1_000)));
+
+        assertThat(comparison.tables().get(1).rows().get(0)).endsWith(2.0, 50.0);
     }
 
     @Test
@@ -63,6 +81,8 @@ final class ComparisonTest {
 
     private static Trial trial(Step step, double perSecond) {
         Load.Result result = new Load.Result(perSecond, 10, 20, 30, 40, 50_000);
-        return new Trial("defaults", Map.of(step, new Measured(result, Duration.ofSeconds(2))), null, 1, 1, 1);
+        Measured measured =
+                new Measured(result, Duration.ofSeconds(2), Duration.ofSeconds(1), new RuntimeWork(5_000_000, 7L));
+        return new Trial("defaults", Map.of(step, measured), null, 1, 1, 1, 1);
     }
 }

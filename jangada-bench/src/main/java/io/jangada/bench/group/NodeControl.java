@@ -1,0 +1,114 @@
+package io.jangada.bench.group;
+
+import io.jangada.Jangada;
+import io.jangada.api.RaftNode;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.disk.RealDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the requests of a {@link Scenario} in the process of a node. */
+final class NodeControl {
+    /** The system property for a node that takes snapshots only on request, so that its log grows. */
+    static final String LONG_LOG = "jangada.bench.longLog";
+
+    /** The system property for a node whose log is on a {@link SlowDisk}. */
+    static final String SLOW_DISK = "jangada.bench.slowDisk";
+
+    /** The length of a long log after a snapshot. */
+    static final int TRAILING_ENTRIES = 1_000;
+
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final AtomicInteger slowdown = new AtomicInteger(1);
+    private final AtomicInteger retries = new AtomicInteger();
+    private final CountingMachine machine;
+    private final RaftNode<Boolean> node;
+    private @Nullable ClosedLoop background;
+
+    /** Applies the system properties and starts the node. */
+    NodeControl(Jangada<Boolean> builder, CountingMachine machine, Path folder) throws IOException {
+        if (Boolean.getBoolean(LONG_LOG)) {
+            SnapshotLimits limits = SnapshotLimits.DEFAULT;
+            builder.snapshots(SnapshotPolicy.ON_REQUEST)
+                    .snapshotLimits(
+                            new SnapshotLimits(TRAILING_ENTRIES, limits.maxChunkBytes(), limits.bytesPerSecond()));
+        }
+        if (Boolean.getBoolean(SLOW_DISK)) {
+            builder.logStore(owner -> SegmentedLog.open(
+                    new SlowDisk(RealDisk.open(Path.of(folder + "-log")), slowdown),
+                    new LogIdentity(owner.cluster(), owner.node()),
+                    LogOptions.DEFAULT));
+        }
+        this.machine = machine;
+        this.node = builder.start();
+    }
+
+    RaftNode<Boolean> node() {
+        return node;
+    }
+
+    String answer(String request, String argument) throws InterruptedException {
+        RaftStatus status = node.status().raft();
+        Object answer =
+                switch (request) {
+                    case "id" -> status.self().value();
+                    case "term" -> status.term();
+                    case "entries" -> status.lastIndex() - status.firstIndex() + 1;
+                    case "flood" -> Flood.run(node::propose, Load.of(argument));
+                    case "begin" -> begin(Load.of(argument));
+                    case "end" -> Objects.requireNonNull(background).stop();
+                    case "retries" -> retries.get();
+                    case "slow" -> slowdown.getAndSet(Integer.parseInt(argument));
+                    case "snapshot" -> snapshot(Integer.parseInt(argument));
+                    case "transfer" ->
+                        node.transferLeadership(NodeId.of(Long.parseLong(argument)), LIMIT)
+                                .join();
+                    default -> throw new IllegalStateException("unknown request " + request);
+                };
+        return answer.toString();
+    }
+
+    private String begin(Load load) {
+        retries.set(0);
+        background = ClosedLoop.start(command -> propose(command, System.nanoTime()), load);
+        return "started";
+    }
+
+    /** Repeats a failed command, so that its latency includes the whole interruption. */
+    private CompletableFuture<Boolean> propose(byte[] command, long beginNanos) {
+        return node.propose(command)
+                .exceptionallyComposeAsync(
+                        problem -> {
+                            retries.incrementAndGet();
+                            return System.nanoTime() - beginNanos < LIMIT.toNanos()
+                                    ? propose(command, beginNanos)
+                                    : CompletableFuture.failedFuture(problem);
+                        },
+                        AFTER_A_PAUSE);
+    }
+
+    private long snapshot(int mebibytes) {
+        machine.padSnapshots(mebibytes);
+        try {
+            return node.takeSnapshot().join().index();
+        } finally {
+            machine.padSnapshots(0);
+        }
+    }
+}

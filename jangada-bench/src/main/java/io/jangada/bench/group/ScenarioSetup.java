@@ -1,0 +1,42 @@
+package io.jangada.bench.group;
+
+import io.jangada.bench.BenchFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The options of all scenarios.
+ *
+ * @param parent a folder on the disk to measure
+ * @param seconds the duration of each measurement
+ * @param outstanding the commands in progress during a disturbance
+ * @param size the entries of the longest log, and the keys of the largest store
+ */
+record ScenarioSetup(Path parent, int heapMebibytes, int warmUpSeconds, int seconds, int outstanding, int size) {
+
+    /** Measures a cluster. */
+    @FunctionalInterface
+    interface Measurement {
+        void run(Cluster cluster) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Starts a cluster, warms it up, measures it, compares its nodes, and deletes it.
+     *
+     * @param properties the properties of {@link NodeControl} to enable
+     */
+    void withCluster(int members, List<String> properties, Measurement measurement)
+            throws IOException, InterruptedException {
+        String[] options =
+                properties.stream().map(name -> "-D" + name + "=true").toArray(String[]::new);
+        Path folder = BenchFolder.begin(parent);
+        try (Cluster cluster = Cluster.start(Library.JANGADA.command(heapMebibytes, options), members, folder)) {
+            cluster.warmUp(warmUpSeconds);
+            measurement.run(cluster);
+            cluster.requireEqualNodes();
+        } finally {
+            BenchFolder.end(folder);
+        }
+    }
+}
