@@ -58,6 +58,11 @@ public final class RequestGateway<R> {
         return admit(node::readBarrier, deadlineNanos, timer);
     }
 
+    /** Returns the number of requests in progress. */
+    public int pending() {
+        return pending.get();
+    }
+
     private <T> CompletableFuture<T> admit(
             Supplier<CompletableFuture<T>> action, long deadlineNanos, ScheduledExecutorService timer) {
         if (pending.incrementAndGet() > maxPending) {

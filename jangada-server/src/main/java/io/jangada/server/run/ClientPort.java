@@ -76,7 +76,8 @@ public final class ClientPort implements AutoCloseable {
                         backend.memory().requests(),
                         backend.limits().webOrigins()),
                 new PlainEndpoints(backend, ServerMetrics.of(backend, rejections, expiries(tls, peerTls))),
-                new CrossOriginAccess(backend.limits().webOrigins()));
+                new CrossOriginAccess(backend.limits().webOrigins()),
+                backend.gateway());
         List<WebAddress> addresses = urls.stream()
                 .map(url -> new WebAddress(
                         new InetSocketAddress(url.bareHost(), url.port()),

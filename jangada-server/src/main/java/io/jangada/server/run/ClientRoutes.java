@@ -1,6 +1,7 @@
 package io.jangada.server.run;
 
 import io.jangada.server.error.ServerError;
+import io.jangada.server.gateway.RequestGateway;
 import io.jangada.server.grpc.GrpcServices;
 import io.jangada.server.http.CrossOriginAccess;
 import io.jangada.server.http.PlainEndpoints;
@@ -11,7 +12,8 @@ import io.jangada.server.web.Routes;
 import org.jspecify.annotations.Nullable;
 
 /** Distributes the requests of clients: gRPC calls, calls with JSON, and requests to the plain endpoints. */
-record ClientRoutes(GrpcServices grpc, JsonGateway json, PlainEndpoints plain, CrossOriginAccess origins)
+record ClientRoutes(
+        GrpcServices grpc, JsonGateway json, PlainEndpoints plain, CrossOriginAccess origins, RequestGateway<?> gateway)
         implements Routes {
 
     @Override
@@ -39,5 +41,10 @@ record ClientRoutes(GrpcServices grpc, JsonGateway json, PlainEndpoints plain, C
         if (!grpc.reject(exchange, ServerError.TOO_MANY_REQUESTS.status())) {
             Routes.super.reject(exchange);
         }
+    }
+
+    @Override
+    public int backlog() {
+        return gateway.pending();
     }
 }

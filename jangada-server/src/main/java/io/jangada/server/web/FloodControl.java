@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 
 /**
  * Protects ordinary clients from floods of requests. Thread-safe.
@@ -22,10 +23,16 @@ final class FloodControl {
 
     private static final int MAX_ADDRESSES = 4_096;
 
-    /** The time after its last request in which an ordinary client counts as active. */
-    private static final long ACTIVE_NANOS = 1_000_000_000;
+    /** Each ordinary request adds this time of pacing. So an occasional one, such as a probe, costs floods little. */
+    private static final long REQUEST_NANOS = 20_000_000;
+
+    /** The pacing lasts at least this long for each request in progress, so that a long queue can become short. */
+    private static final long BACKLOG_NANOS = 25_000;
+
+    private static final long MAX_ACTIVE_NANOS = 1_000_000_000;
 
     private final int sharePercent;
+    private final IntSupplier backlog;
     private final Map<EventExecutor, FloodTurns> turns = new HashMap<>();
 
     /** The addresses in the order of their last connection. They stay after it, because floods can connect again. */
@@ -33,8 +40,14 @@ final class FloodControl {
 
     private volatile long activeUntilNanos = Long.MIN_VALUE;
 
-    /** @param sharePercent the part of its time in which an event loop reads floods; 100 disables the protection */
-    FloodControl(int sharePercent) {
+    /**
+     * Creates the protection for one server.
+     *
+     * @param sharePercent the part of its time in which an event loop reads floods; 100 disables the protection
+     * @param backlog see {@link Routes#backlog}
+     */
+    FloodControl(int sharePercent, IntSupplier backlog) {
+        this.backlog = backlog;
         this.sharePercent = sharePercent;
     }
 
@@ -49,13 +62,20 @@ final class FloodControl {
         ofAddress.count(CONNECTING_MESSAGES, now);
         return new PacedInput(
                 this,
-                turns.computeIfAbsent(eventLoop, loop -> new FloodTurns(loop, sharePercent)),
+                turns.computeIfAbsent(eventLoop, loop -> new FloodTurns(loop, this)),
                 new MessageRate(CONNECTION_MESSAGES_PER_SECOND, now),
                 ofAddress);
     }
 
-    void ordinaryRequest(long nowNanos) {
-        activeUntilNanos = nowNanos + ACTIVE_NANOS;
+    synchronized void ordinaryRequest(long nowNanos) {
+        long leftNanos = Math.max(activeUntilNanos, nowNanos) - nowNanos;
+        long activeNanos = Math.max(leftNanos + REQUEST_NANOS, backlog.getAsInt() * BACKLOG_NANOS);
+        activeUntilNanos = nowNanos + Math.min(activeNanos, MAX_ACTIVE_NANOS);
+    }
+
+    /** Returns the time until the next turn of floods, after one that has taken this long. */
+    long pauseNanos(long turnNanos, long nowNanos) {
+        return pacesFloods(nowNanos) ? turnNanos * (100 - sharePercent) / sharePercent : 0;
     }
 
     /** Returns whether floods must wait for their turns. Netty's clock starts at 0, so it does not overflow. */

@@ -16,13 +16,13 @@ final class FloodTurns {
 
     private final Queue<PacedInput> waiting = new ArrayDeque<>();
     private final EventExecutor eventLoop;
-    private final int sharePercent;
+    private final FloodControl control;
     private long nextTurnNanos;
     private boolean scheduled;
 
-    FloodTurns(EventExecutor eventLoop, int sharePercent) {
+    FloodTurns(EventExecutor eventLoop, FloodControl control) {
         this.eventLoop = eventLoop;
-        this.sharePercent = sharePercent;
+        this.control = control;
     }
 
     /** Adds a connection that has unread bytes. It stays until it has none. */
@@ -47,7 +47,7 @@ final class FloodTurns {
             }
         } while (!waiting.isEmpty() && now() - start < TURN_NANOS);
         long end = now();
-        nextTurnNanos = end + Math.min(end - start, MAX_COUNTED_NANOS) * (100 - sharePercent) / sharePercent;
+        nextTurnNanos = end + control.pauseNanos(Math.min(end - start, MAX_COUNTED_NANOS), end);
         scheduled = false;
         schedule();
     }

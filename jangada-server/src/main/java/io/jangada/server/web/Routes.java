@@ -10,4 +10,9 @@ public interface Routes {
     default void reject(Exchange exchange) {
         exchange.respond(Response.text(503, "The server has too many requests\n"));
     }
+
+    /** Returns the number of requests in progress for which a new one may have to wait. Thread-safe. */
+    default int backlog() {
+        return 0;
+    }
 }

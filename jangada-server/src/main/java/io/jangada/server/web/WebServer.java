@@ -50,7 +50,7 @@ public final class WebServer implements AutoCloseable {
         WebServer server = new WebServer();
         ConnectionLimit connections = new ConnectionLimit(limits.connections());
         AddressShares callBytes = new AddressShares(limits.callBytes());
-        FloodControl floods = new FloodControl(limits.floodPercent());
+        FloodControl floods = new FloodControl(limits.floodPercent(), routes::backlog);
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
                 .channel(channelType(eventLoops))

@@ -21,7 +21,8 @@ class FloodControlTest {
     private final MockTicker clock = Ticker.newMockTicker();
     private final EmbeddedChannel eventLoop =
             EmbeddedChannel.builder().ticker(clock).build();
-    private FloodControl control = new FloodControl(10);
+    private int backlog;
+    private FloodControl control = new FloodControl(10, () -> backlog);
 
     private final class Client extends SimpleChannelInboundHandler<ByteBuf> {
         final PacedInput input;
@@ -75,7 +76,9 @@ class FloodControlTest {
         Client first = flood();
         Client second = flood();
         Client ordinary = new Client(1);
-        ordinary.send(1);
+        for (int i = 0; i < 10; i++) {
+            ordinary.send(1);
+        }
         assertThat(first.send(1_000) + second.send(1_000)).isEqualTo(2_000);
 
         run(100);
@@ -97,8 +100,30 @@ class FloodControlTest {
     }
 
     @Test
+    void anOccasionalRequestDelaysABusyClientOnlyBriefly() throws UnknownHostException {
+        Client busy = flood();
+        new Client(2).send(1);
+        assertThat(busy.send(1_000)).isPositive();
+
+        run(35);
+
+        assertThat(busy.send(1_000)).isZero();
+    }
+
+    @Test
+    void aLongQueueExtendsThePacingUpToASecond() throws UnknownHostException {
+        backlog = 100_000;
+        new Client(2).send(1);
+
+        run(900);
+        assertThat(flood().send(1)).isOne();
+        run(100);
+        assertThat(flood().send(1)).isZero();
+    }
+
+    @Test
     void theWholeShareDisablesThePacing() throws UnknownHostException {
-        control = new FloodControl(100);
+        control = new FloodControl(100, () -> 0);
         new Client(2).send(1);
         assertThat(flood().send(1_000)).isZero();
     }

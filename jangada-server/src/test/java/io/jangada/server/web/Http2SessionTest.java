@@ -15,7 +15,7 @@ class Http2SessionTest {
     void aResetConnectionEndsWithoutAWarning() {
         EmbeddedChannel channel = new EmbeddedChannel();
         InetAddress address = InetAddress.getLoopbackAddress();
-        PacedInput input = new FloodControl(10).connected(address, channel.eventLoop());
+        PacedInput input = new FloodControl(10, () -> 0).connected(address, channel.eventLoop());
         ClientConnection client = new ClientConnection(
                 exchange -> Exchange.Listener.NONE,
                 new Sessions(),
