@@ -38,6 +38,11 @@ public final class ActiveAlarms {
         return alarms;
     }
 
+    /** Returns whether the replicated state contains an alarm. */
+    public boolean isAnyRaised() {
+        return !store.alarms().isEmpty();
+    }
+
     /** Returns whether the data of this member is corrupt, so that it must not serve any key. */
     public boolean isCorrupt() {
         return isCorrupt(clusterView.self());

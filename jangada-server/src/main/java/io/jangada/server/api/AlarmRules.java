@@ -1,9 +1,5 @@
 package io.jangada.server.api;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.etcd.election.CampaignRequest;
 import io.jangada.etcd.election.ElectionGrpc;
@@ -35,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The rules are checked before a request is proposed and not when it is applied. So they never make the states of
  * two members differ.
  */
-final class AlarmRules implements ServerInterceptor {
+final class AlarmRules {
     private static final Set<String> SERVICES_WITH_KEYS = Set.of(
             KVGrpc.SERVICE_NAME,
             WatchGrpc.SERVICE_NAME,
@@ -51,16 +47,13 @@ final class AlarmRules implements ServerInterceptor {
         this.rejections = rejections;
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-        boolean hasKeys = SERVICES_WITH_KEYS.contains(service);
-        return new MessageCheck<>(next.startCall(call, metadata), call, message -> errorFor(message, hasKeys));
-    }
-
-    private @Nullable ServerError errorFor(Object message, boolean hasKeys) {
-        if ((hasKeys || message instanceof SnapshotRequest) && alarms.isCorrupt()) {
+    /** Returns why a message for this service is rejected, or null if it is allowed. */
+    @Nullable
+    ServerError errorFor(Object message, String service) {
+        if (!alarms.isAnyRaised()) {
+            return null;
+        }
+        if ((SERVICES_WITH_KEYS.contains(service) || message instanceof SnapshotRequest) && alarms.isCorrupt()) {
             return ServerError.CORRUPT;
         }
         if (needsSpace(message) && alarms.isQuotaExceeded()) {

@@ -12,7 +12,6 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
-import io.jangada.server.auth.CallAccess;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.grpc.GrpcLimits;
 import io.jangada.server.grpc.LazyService;
@@ -69,20 +68,8 @@ public final class ApiServices {
                 () -> new ElectionService(backend, headers, commands, waiting, calls, streams).bindService());
         services.put(AuthGrpc.SERVICE_NAME, () -> new AuthService(backend, headers, commands, calls).bindService());
         List<LazyService> all = new ArrayList<>();
-        services.forEach(
-                (name, service) -> all.add(new LazyService(name, () -> checked(service.get(), backend, rejections))));
+        services.forEach((name, service) -> all.add(new LazyService(
+                name, () -> ServerInterceptors.intercept(service.get(), new CallChecks(backend, rejections)))));
         return all;
-    }
-
-    /** Adds the checks that each call passes before its service. The last one runs first. */
-    private static ServerServiceDefinition checked(
-            ServerServiceDefinition service, Backend backend, RejectionCounts rejections) {
-        return ServerInterceptors.intercept(
-                service,
-                List.of(
-                        new LearnerRules(backend.clusterView()),
-                        new AlarmRules(backend.alarms(), rejections),
-                        new RequestMetadata(backend.watch()),
-                        new CallAccess(backend.access())));
     }
 }

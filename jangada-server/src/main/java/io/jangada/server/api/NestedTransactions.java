@@ -62,9 +62,10 @@ final class NestedTransactions implements MethodDescriptor.Marshaller<TxnRequest
 
     @Override
     public TxnRequest parse(InputStream bytes) {
-        CodedInputStream input = CodedInputStream.newInstance(bytes);
-        input.setRecursionLimit(MAX_LEVELS);
         try {
+            // A parser for streams would allocate 4 KiB for each request.
+            CodedInputStream input = CodedInputStream.newInstance(bytes.readNBytes(bytes.available()));
+            input.setRecursionLimit(MAX_LEVELS);
             TxnRequest request = TxnRequest.parseFrom(input);
             input.checkLastTagWas(0);
             return request;

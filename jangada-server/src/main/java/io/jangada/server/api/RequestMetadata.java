@@ -1,21 +1,16 @@
 package io.jangada.server.api;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.gateway.LeaderWatch;
 import io.jangada.server.grpc.IncomingCall;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the metadata that clients send with their requests: whether they require a leader, and their API version. */
-final class RequestMetadata implements ServerInterceptor {
-    private static final Metadata.Key<String> CLIENT_API_VERSION =
-            Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
+final class RequestMetadata {
+    private static final AsciiString CLIENT_API_VERSION = AsciiString.cached("client-api-version");
 
     private final LeaderWatch watch;
 
@@ -23,33 +18,19 @@ final class RequestMetadata implements ServerInterceptor {
         this.watch = watch;
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (!isUtf8(metadata.get(CLIENT_API_VERSION))) {
-            return reject(call, ServerError.INVALID_CLIENT_API_VERSION);
+    /** Returns why a call is rejected, or null if it is allowed. */
+    @Nullable
+    Status errorFor(IncomingCall call) {
+        if (!isUtf8(call.metadata(CLIENT_API_VERSION))) {
+            return ServerError.INVALID_CLIENT_API_VERSION.status();
         }
-        if (IncomingCall.current().requiresLeader() && !watch.leaderKnown()) {
-            return reject(call, ServerError.NO_LEADER);
-        }
-        return next.startCall(call, metadata);
+        return call.requiresLeader() && !watch.leaderKnown() ? ServerError.NO_LEADER.status() : null;
     }
 
-    private static <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, ServerError error) {
-        call.close(error.status(), new Metadata());
-        return new ServerCall.Listener<>() {};
-    }
-
-    /** Header values arrive with one character for each byte. */
+    /** Header values arrive with one character for each byte. Invalid bytes become U+FFFD. */
     private static boolean isUtf8(@Nullable String value) {
-        if (value == null) {
-            return true;
-        }
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value.getBytes(StandardCharsets.ISO_8859_1)));
-            return value.indexOf('\uFFFD') < 0;
-        } catch (CharacterCodingException e) {
-            return false;
-        }
+        return value == null
+                || new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).indexOf('\uFFFD')
+                        < 0;
     }
 }

@@ -33,10 +33,15 @@ final class ReturnedData {
     }
 
     private static boolean isOfSingleKeys(List<KvRequest> reads) {
-        return reads.stream()
-                .allMatch(read -> read instanceof TxnRequest txn
-                        ? isOfSingleKeys(txn)
-                        : read instanceof RangeRequest range && range.rangeEnd().isEmpty());
+        for (KvRequest read : reads) {
+            boolean single = read instanceof TxnRequest txn
+                    ? isOfSingleKeys(txn)
+                    : read instanceof RangeRequest range && range.rangeEnd().isEmpty();
+            if (!single) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static List<KvRequest> reads(List<KvRequest> steps) {

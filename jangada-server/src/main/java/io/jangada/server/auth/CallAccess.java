@@ -1,12 +1,5 @@
 package io.jangada.server.auth;
 
-import io.grpc.Attributes;
-import io.grpc.Contexts;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.kv.model.KvException;
 import io.jangada.server.error.ServerError;
@@ -15,16 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the credentials of each call, and rejects calls for which they are not sufficient. Calls for keys, leases,
- * users and roles need permissions that depend on the request, which their services check.
+ * Rejects calls whose credentials are not sufficient. Calls for keys, leases, users and roles need permissions that
+ * depend on the request, which their services check.
  */
-public final class CallAccess implements ServerInterceptor {
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** The JSON gateway passes on the token in this header of HTTP. */
-    public static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
+public final class CallAccess {
     private static final Set<String> CHECKED_BY_SERVICE = Set.of(
             "etcdserverpb.KV", "etcdserverpb.Watch", "etcdserverpb.Auth", "v3lockpb.Lock", "v3electionpb.Election");
 
@@ -45,22 +32,8 @@ public final class CallAccess implements ServerInterceptor {
         this.access = access;
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        Caller caller = callerOf(call, metadata);
-        Status error = errorFor(
-                call.getMethodDescriptor().getFullMethodName(),
-                String.valueOf(call.getMethodDescriptor().getServiceName()),
-                caller);
-        if (error != null) {
-            call.close(error, new Metadata());
-            return new ServerCall.Listener<>() {};
-        }
-        return Contexts.interceptCall(caller.inContext(), call, metadata, next);
-    }
-
-    private @Nullable Status errorFor(String method, String service, Caller caller) {
+    /** Returns why the current call of this method is rejected, or null if it is allowed. */
+    public @Nullable Status errorFor(String method, String service) {
         if (CHECKED_BY_SERVICE.contains(service)
                 || CHECKED_BY_METHOD.contains(method)
                 || FOR_EVERYONE.contains(method)) {
@@ -68,9 +41,9 @@ public final class CallAccess implements ServerInterceptor {
         }
         try {
             if (FOR_ALL_USERS.contains(method)) {
-                access.requireUser(caller);
+                access.requireUser(Caller.current());
             } else {
-                access.requireRoot(caller);
+                access.requireRoot(Caller.current());
             }
             return null;
         } catch (KvException e) {
@@ -78,18 +51,5 @@ public final class CallAccess implements ServerInterceptor {
         } catch (ServerException e) {
             return e.error().status();
         }
-    }
-
-    private Caller callerOf(ServerCall<?, ?> call, Metadata metadata) {
-        String token = metadata.get(TOKEN);
-        if (token == null) {
-            token = metadata.get(AUTHORIZATION);
-        }
-        Attributes connection = call.getAttributes();
-        return new Caller(
-                false,
-                token == null || token.isEmpty() ? null : token,
-                connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
-                connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 }

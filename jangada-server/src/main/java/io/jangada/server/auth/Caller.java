@@ -1,6 +1,8 @@
 package io.jangada.server.auth;
 
-import io.grpc.Context;
+import io.jangada.server.grpc.IncomingCall;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import javax.net.ssl.SSLSession;
@@ -26,7 +28,7 @@ public record Caller(
     /** The server itself. */
     public static final Caller SERVER = new Caller(true, null, null, null);
 
-    private static final Context.Key<Caller> KEY = Context.keyWithDefault("caller", UNKNOWN);
+    private static final AsciiString TOKEN = AsciiString.cached("token");
 
     /** Returns the common name of the verified client certificate, or null if there is none. */
     @Nullable
@@ -43,12 +45,16 @@ public record Caller(
 
     /** Returns the client whose call is being started on this thread. */
     public static Caller current() {
-        return KEY.get();
-    }
-
-    /** Returns the current context with this caller. */
-    Context inContext() {
-        return Context.current().withValue(KEY, this);
+        IncomingCall call = IncomingCall.current();
+        String token = call.metadata(TOKEN);
+        if (token == null) {
+            token = call.metadata(HttpHeaderNames.AUTHORIZATION);
+        }
+        return new Caller(
+                false,
+                token == null || token.isEmpty() ? null : token,
+                call.tlsSession(),
+                call.channel().remoteAddress());
     }
 
     /** Does not contain the token. */

@@ -12,6 +12,8 @@ public final class LibraryDefaults {
         setIfAbsent("logback.configurationFile", "io/jangada/server/logback.xml");
         // Otherwise, Netty starts the Flight Recorder of the JVM to register its events.
         setIfAbsent("io.netty.jfr.enabled", "false");
+        // Otherwise, Netty records stack traces for some buffers, and wraps them in other classes.
+        setIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
     private static void setIfAbsent(String property, String value) {

@@ -1,8 +1,6 @@
 package io.jangada.server.grpc;
 
-import io.grpc.Attributes;
 import io.grpc.Drainable;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -17,11 +15,14 @@ import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,10 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     /** Sends the next part of a message; null if whole messages are sent. */
     private @Nullable Runnable nextPart;
 
-    private Runnable whenSent = () -> {};
+    /** The only message of the response, if it is small. It is sent together with the status. */
+    private byte @Nullable [] smallMessage;
+
+    private @Nullable Runnable whenSent;
     private boolean headersSent;
     private boolean cancelled;
     private @Nullable ChannelFuture end;
@@ -78,8 +82,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     /** Starts the service, which can end the call at once. */
     final Listener<Q> start() {
-        Listener<Q> started =
-                definition.getServerCallHandler().startCall(this, GrpcHeaders.metadata(exchange.headers()));
+        Listener<Q> started = definition.getServerCallHandler().startCall(this, new Metadata());
         service = started;
         started.onReady();
         return started;
@@ -116,9 +119,22 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     @Override
     public final void sendMessage(A message) {
-        ByteBuf encoded = encode(message);
-        beginResponse();
-        exchange.write(encoded);
+        try (InputStream content = getMethodDescriptor().streamResponse(message)) {
+            int length = content.available();
+            int size = Math.addExact(length, MessageReader.PREFIX_BYTES);
+            if (size <= Http2Exchange.SMALL_BYTES
+                    && getMethodDescriptor().getType().serverSendsOneMessage()) {
+                byte[] encoded = ByteBuffer.allocate(size).putInt(1, length).array();
+                int unused = content.readNBytes(encoded, MessageReader.PREFIX_BYTES, length);
+                smallMessage = encoded;
+            } else {
+                ByteBuf encoded = encode(content, size);
+                beginResponse();
+                exchange.write(encoded);
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot encode the response", e);
+        }
     }
 
     private void beginResponse() {
@@ -154,27 +170,21 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         return exchange.isWritable();
     }
 
-    private ByteBuf encode(A message) {
-        try (InputStream content = definition.getMethodDescriptor().streamResponse(message)) {
-            int length = content.available();
-            int size = Math.addExact(length, MessageReader.PREFIX_BYTES);
-            ByteBuf encoded = size > MAX_POOLED_BYTES
-                    ? Unpooled.buffer(size)
-                    : channel().alloc().ioBuffer(size);
-            try (ByteBufOutputStream output = new ByteBufOutputStream(encoded)) {
-                encoded.writeByte(0).writeInt(length);
-                if (content instanceof Drainable drainable) {
-                    int unused = drainable.drainTo(output);
-                } else {
-                    long unused = content.transferTo(output);
-                }
-                return encoded;
-            } catch (Throwable e) {
-                encoded.release();
-                throw e;
+    private ByteBuf encode(InputStream content, int size) throws IOException {
+        ByteBuf encoded = size > MAX_POOLED_BYTES
+                ? Unpooled.buffer(size)
+                : channel().alloc().ioBuffer(size);
+        try (ByteBufOutputStream output = new ByteBufOutputStream(encoded)) {
+            encoded.writeByte(0).writeInt(size - MessageReader.PREFIX_BYTES);
+            if (content instanceof Drainable drainable) {
+                int unused = drainable.drainTo(output);
+            } else {
+                long unused = content.transferTo(output);
             }
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot encode the response", e);
+            return encoded;
+        } catch (Throwable e) {
+            encoded.release();
+            throw e;
         }
     }
 
@@ -184,8 +194,10 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
             return;
         }
         release();
-        ChannelFuture last =
-                exchange.write(headersSent ? GrpcHeaders.trailers(status) : GrpcHeaders.withoutMessages(status), true);
+        ChannelFuture last = smallMessage != null && status.isOk()
+                ? exchange.writeSmall(GrpcHeaders.RESPONSE, smallMessage, GrpcHeaders.trailers(status))
+                : exchange.write(
+                        headersSent ? GrpcHeaders.trailers(status) : GrpcHeaders.withoutMessages(status), true);
         end = last;
         whenSent(last);
         if (service != null && !cancelled) {
@@ -213,16 +225,18 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         return definition.getMethodDescriptor();
     }
 
-    /** Returns the address of the client and, with TLS, its certificates. */
     @Override
-    public final Attributes getAttributes() {
-        Attributes.Builder attributes = Attributes.newBuilder()
-                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel().remoteAddress());
-        SslHandler tls = channel().pipeline().get(SslHandler.class);
-        if (tls != null) {
-            attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+    public final @Nullable SSLSession tlsSession() {
+        return exchange.tlsSession();
+    }
+
+    @Override
+    public final @Nullable String metadata(AsciiString name) {
+        if (!exchange.headers().contains(name)) {
+            return null;
         }
-        return attributes.build();
+        List<CharSequence> values = exchange.headers().getAll(name);
+        return values.get(values.size() - 1).toString();
     }
 
     @Override
@@ -237,7 +251,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     @Override
     public final boolean requiresLeader() {
-        return "true".equals(exchange.header("hasleader"));
+        return "true".equals(exchange.header(GrpcHeaders.HAS_LEADER));
     }
 
     @Override
@@ -250,7 +264,9 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     private void whenSent(ChannelFuture last) {
         Runnable action = whenSent;
-        Future<?> unused = last.addListener(done -> action.run());
+        if (action != null) {
+            Future<?> unused = last.addListener(done -> action.run());
+        }
     }
 
     @Override
@@ -264,7 +280,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     public final void canceled() {
         cancelled = true;
         release();
-        if (end == null) {
+        if (end == null && whenSent != null) {
             whenSent.run();
         }
         if (service != null) {

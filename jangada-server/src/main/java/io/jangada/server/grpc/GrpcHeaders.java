@@ -1,6 +1,5 @@
 package io.jangada.server.grpc;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.server.web.Http2Exchange;
 import io.netty.channel.ChannelFuture;
@@ -9,8 +8,6 @@ import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +19,7 @@ final class GrpcHeaders {
     private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
     private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
     private static final AsciiString HTTP_OK = AsciiString.cached("200");
-    private static final String BINARY = "-bin";
+    static final AsciiString HAS_LEADER = AsciiString.cached("hasleader");
 
     /** The start of a response with messages. */
     static final Http2Headers RESPONSE = ReadOnlyHttp2Headers.serverHeaders(false, HTTP_OK, CONTENT_TYPE, GRPC);
@@ -73,41 +70,12 @@ final class GrpcHeaders {
         return "0123456789ABCDEF".charAt(digit & 0xf);
     }
 
-    /** Returns the metadata that the client has sent with a call. */
-    static Metadata metadata(Http2Headers headers) {
-        Metadata metadata = new Metadata();
-        for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            String name = header.getKey().toString();
-            if (!isOfProtocol(name)) {
-                add(metadata, name, header.getValue().toString());
-            }
-        }
-        return metadata;
-    }
-
-    private static boolean isOfProtocol(String name) {
-        return name.startsWith(":")
-                || name.startsWith("grpc-")
-                || name.equals("content-type")
-                || name.equals("te")
-                || name.equals("user-agent");
-    }
-
-    private static void add(Metadata metadata, String name, String value) {
-        if (!name.endsWith(BINARY)) {
-            metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
-            return;
-        }
-        for (String part : value.split(",", -1)) {
-            try {
-                metadata.put(
-                        Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER),
-                        Base64.getDecoder().decode(part.strip()));
-            } catch (IllegalArgumentException e) {
-                // No service uses binary metadata, so an invalid one does no harm.
-                return;
-            }
-        }
+    /** Returns whether this is a call whose messages are encoded with Protocol Buffers, which is the default. */
+    static boolean isCall(Http2Headers headers) {
+        String type = String.valueOf(headers.get(CONTENT_TYPE));
+        return type.equals(GRPC.toString())
+                || type.startsWith("application/grpc+proto")
+                || type.startsWith("application/grpc;");
     }
 
     /** Returns the time that the client gives to the call; 0 if it has set none. */

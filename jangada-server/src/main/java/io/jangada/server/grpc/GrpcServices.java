@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The gRPC services of a server. */
 public final class GrpcServices {
-    private static final String GRPC = "application/grpc";
 
     private final Map<String, LazyService> services = new HashMap<>();
     private final Map<AsciiString, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
@@ -56,8 +55,7 @@ public final class GrpcServices {
 
     /** Starts a call. Returns null if the request is none. */
     public Exchange.@Nullable Listener begin(Exchange exchange) {
-        if (!(exchange instanceof Http2Exchange stream)
-                || !isGrpc(stream.headers().get("content-type"))) {
+        if (!(exchange instanceof Http2Exchange stream) || !GrpcHeaders.isCall(stream.headers())) {
             if (methodAt(exchange.path()) == null) {
                 return null;
             }
@@ -80,16 +78,10 @@ public final class GrpcServices {
     /** Ends a gRPC call for which there is no memory. Returns false if the request is none. */
     public boolean reject(Exchange exchange, Status status) {
         limits.whenRejected().run();
-        if (exchange instanceof Http2Exchange stream && isGrpc(stream.headers().get("content-type"))) {
+        if (exchange instanceof Http2Exchange stream && GrpcHeaders.isCall(stream.headers())) {
             GrpcHeaders.reject(stream, status);
             return true;
         }
         return false;
-    }
-
-    /** Returns whether the messages are encoded with Protocol Buffers, which is the default. */
-    private static boolean isGrpc(@Nullable CharSequence contentType) {
-        String type = String.valueOf(contentType);
-        return type.equals(GRPC) || type.startsWith(GRPC + "+proto") || type.startsWith(GRPC + ";");
     }
 }

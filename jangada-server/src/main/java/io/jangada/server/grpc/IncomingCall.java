@@ -3,8 +3,11 @@ package io.jangada.server.grpc;
 import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.util.AsciiString;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Objects;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call of a client, over gRPC or as JSON. It provides what gRPC's own types do not tell a service. Use it on the
@@ -34,6 +37,14 @@ public interface IncomingCall {
     default EventLoop eventLoop() {
         return channel().eventLoop();
     }
+
+    /** Returns the last value of the metadata with this name, or null. Services get no metadata in another way. */
+    @Nullable
+    String metadata(AsciiString name);
+
+    /** Returns the TLS session whose certificate can identify the user, or null. */
+    @Nullable
+    SSLSession tlsSession();
 
     /** Returns the time in which the client wants a response; 0 if it has set none. */
     long timeoutMillis();

@@ -3,8 +3,6 @@ package io.jangada.server.json;
 import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
-import io.grpc.Attributes;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -15,12 +13,15 @@ import io.jangada.server.web.Response;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,10 +145,13 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
 
     /** As in etcd, the certificate of a client with JSON does not identify a user. */
     @Override
-    public Attributes getAttributes() {
-        return Attributes.newBuilder()
-                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, exchange.channel().remoteAddress())
-                .build();
+    public @Nullable SSLSession tlsSession() {
+        return null;
+    }
+
+    @Override
+    public @Nullable String metadata(AsciiString name) {
+        return name.equals(HttpHeaderNames.AUTHORIZATION) ? exchange.header(name) : null;
     }
 
     @Override

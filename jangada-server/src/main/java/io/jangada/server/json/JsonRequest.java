@@ -5,7 +5,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.server.auth.CallAccess;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.memory.MemoryReservation;
 import io.jangada.server.web.Exchange;
@@ -13,7 +12,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +24,6 @@ import org.slf4j.LoggerFactory;
 final class JsonRequest<Q, A> implements Exchange.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(JsonRequest.class);
 
-    private final Exchange exchange;
     private final ServerMethodDefinition<Q, A> definition;
     private final MemoryReservation reservation;
     private final int maxBodyBytes;
@@ -40,7 +37,6 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
             ServerMethodDefinition<Q, A> definition,
             MemoryReservation reservation,
             int maxBodyBytes) {
-        this.exchange = exchange;
         this.definition = definition;
         this.reservation = reservation;
         this.maxBodyBytes = maxBodyBytes;
@@ -70,7 +66,7 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
         call.run(() -> {
             try {
                 List<Q> messages = JsonRequests.read(method, body.toString(StandardCharsets.UTF_8));
-                call.begin(definition.getServerCallHandler().startCall(call, metadata()), messages);
+                call.begin(definition.getServerCallHandler().startCall(call, new Metadata()), messages);
             } catch (StatusRuntimeException e) {
                 call.end(e.getStatus());
             } catch (Throwable e) {
@@ -83,15 +79,6 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
             reservation.close();
         }
         body.capacity(0);
-    }
-
-    private Metadata metadata() {
-        Metadata metadata = new Metadata();
-        @Nullable String token = exchange.header("authorization");
-        if (token != null) {
-            metadata.put(CallAccess.AUTHORIZATION, token);
-        }
-        return metadata;
     }
 
     @Override

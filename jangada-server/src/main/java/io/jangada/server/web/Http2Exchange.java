@@ -1,17 +1,23 @@
 package io.jangada.server.web;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.EmptyHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange in a stream of an HTTP/2 connection. */
 public final class Http2Exchange extends Exchange {
+    /** The content that fits into one frame, whatever the settings of the client are. */
+    public static final int SMALL_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
+
     private final Http2Session session;
     private final Http2Stream stream;
     private final Http2Headers headers;
@@ -19,6 +25,7 @@ public final class Http2Exchange extends Exchange {
     /** The memory that is reserved for this exchange. */
     private int reservedBytes;
 
+    private boolean received;
     private boolean ended;
     private boolean closed;
     private boolean slow;
@@ -53,8 +60,18 @@ public final class Http2Exchange extends Exchange {
         slow = true;
     }
 
+    void requestEnded() {
+        received = true;
+        listener.complete();
+    }
+
     Listener listener() {
         return listener;
+    }
+
+    /** Returns the TLS session of the connection, or null. */
+    public @Nullable SSLSession tlsSession() {
+        return session.tlsSession();
     }
 
     /** Returns the headers of the request. */
@@ -96,7 +113,27 @@ public final class Http2Exchange extends Exchange {
             return session.channel().newSucceededFuture();
         }
         ended = last;
+        if (last && !received && stream.state().remoteSideOpen()) {
+            session.discardRest(stream);
+        }
         return session.write(stream, part, last);
+    }
+
+    /**
+     * Sends a whole response with at most {@link #SMALL_BYTES} of content. Headers and trailers must be short
+     * constants.
+     *
+     * @return completes when the response is sent, or earlier if the connection has few unsent bytes
+     */
+    public ChannelFuture writeSmall(Http2Headers first, byte[] content, Http2Headers trailers) {
+        if (received && !ended && session.canBatch(stream, content.length)) {
+            ended = true;
+            session.writeInBatch(stream, first, content, trailers);
+            return session.channel().newSucceededFuture();
+        }
+        ChannelFuture unused = write(first, false);
+        write(Unpooled.wrappedBuffer(content));
+        return write(trailers, true);
     }
 
     @Override

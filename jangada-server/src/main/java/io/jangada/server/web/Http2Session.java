@@ -18,15 +18,19 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +64,9 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
 
     private final Http2Connection.PropertyKey exchangeKey;
     private final ClientConnection client;
+    private final ResponseBatch batch;
     private @Nullable ChannelHandlerContext context;
+    private @Nullable SslHandler tls;
     /** True while frames are read. Netty writes the responses to the socket after that. */
     private boolean reading;
 
@@ -76,6 +82,8 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
             ClientConnection client) {
         super(decoder, encoder, settings);
         this.client = client;
+        this.batch =
+                new ResponseBatch((Http2HeadersEncoder) encoder.configuration().headersConfiguration());
         this.exchangeKey = connection().newKey();
         decoder.frameListener(new Frames());
         connection().addListener(new Http2ConnectionAdapter() {
@@ -140,6 +148,8 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
     @Override
     public void handlerAdded(ChannelHandlerContext added) throws Exception {
         context = added;
+        tls = added.pipeline().get(SslHandler.class);
+        added.pipeline().addBefore(added.name(), "batch", batch);
         client.sessions().opened(this);
         super.handlerAdded(added);
         Http2Stream whole = connection().connectionStream();
@@ -152,6 +162,11 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
 
     private ChannelHandlerContext context() {
         return Objects.requireNonNull(context);
+    }
+
+    @Nullable
+    SSLSession tlsSession() {
+        return tls == null ? null : tls.engine().getSession();
     }
 
     Channel channel() {
@@ -228,19 +243,38 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
                         context(), stream.id(), headers, 0, last, context().newPromise());
         if (last) {
             client.sessions().exchangeEnds();
-            if (stream.state().remoteSideOpen()) {
-                discardRest(stream);
-            }
         }
         flushSoon();
         return written;
+    }
+
+    /** Returns whether the client can receive this content now, so that it need not wait in the flow controller. */
+    boolean canBatch(Http2Stream stream, int bytes) {
+        Http2RemoteFlowController flow = encoder().flowController();
+        return bytes <= flow.windowSize(stream)
+                && bytes <= flow.windowSize(connection().connectionStream())
+                && !stream.isResetSent()
+                && channel().isWritable();
+    }
+
+    /** Writes a whole response for which {@link #canBatch} is true. */
+    void writeInBatch(Http2Stream stream, Http2Headers headers, byte[] content, Http2Headers trailers) {
+        client.sessions().exchangeEnds();
+        try {
+            encoder().flowController().incrementWindowSize(connection().connectionStream(), -content.length);
+            batch.add(stream.id(), headers, content, trailers);
+            closeStreamLocal(stream, context().newSucceededFuture());
+        } catch (Http2Exception e) {
+            onError(context(), true, e);
+        }
+        flushSoon();
     }
 
     /**
      * Ignores the rest of a request for some time instead of resetting its stream: clients close connections with many
      * resets.
      */
-    private void discardRest(Http2Stream stream) {
+    void discardRest(Http2Stream stream) {
         Future<?> unused = channel().eventLoop().schedule(() -> reset(stream), DISCARD_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -369,7 +403,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
                 }
             }
             if (last) {
-                exchange.listener().complete();
+                exchange.requestEnded();
             } else {
                 checkRequestsLater();
             }
@@ -397,7 +431,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
             if (exchange != null && !exchange.hasEnded()) {
                 processed = exchange.listener().received(data);
                 if (last) {
-                    exchange.listener().complete();
+                    exchange.requestEnded();
                 }
             }
             return processed + padding;

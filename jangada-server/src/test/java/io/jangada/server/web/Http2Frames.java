@@ -24,9 +24,25 @@ public final class Http2Frames {
 
     /** Adds the start of a connection. The server may send 2 GiB before the client confirms any of it. */
     public Http2Frames begin() {
+        return preface().window(0, Integer.MAX_VALUE - 65_535);
+    }
+
+    /** Adds the start of a connection with the default window. */
+    Http2Frames preface() {
         bytes.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        frame(SETTINGS, 0, 0, new byte[0]);
-        return frame(WINDOW_UPDATE, 0, 0, number(Integer.MAX_VALUE - 65_535));
+        return frame(SETTINGS, 0, 0, new byte[0]);
+    }
+
+    Http2Frames window(int stream, int moreBytes) {
+        return frame(WINDOW_UPDATE, 0, stream, number(moreBytes));
+    }
+
+    Http2Frames setting(char key, int value) {
+        return frame(
+                SETTINGS,
+                0,
+                0,
+                ByteBuffer.allocate(6).putChar(key).putInt(value).array());
     }
 
     /** Adds the headers of a call, without its request. */
