@@ -1,6 +1,8 @@
 package io.jangada.kv;
 
+import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.engine.Engine;
+import io.jangada.kv.mvcc.ApplyBatch;
 import io.jangada.kv.mvcc.DiskPressure;
 import io.jangada.kv.mvcc.View;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Generations {
     private final Executor background;
     private final DiskPressure diskPressure;
+    private final StoreFormat format = new StoreFormat();
     private volatile Generation current;
     private CompletableFuture<Void> replacedEnginesClosed = CompletableFuture.completedFuture(null);
 
@@ -26,6 +29,16 @@ final class Generations {
 
     Generation current() {
         return current;
+    }
+
+    StoreFormat format() {
+        return format;
+    }
+
+    /** Returns an empty batch on top of the current view. */
+    ApplyBatch openBatch(AuthState auth) {
+        format.update(current.views());
+        return new ApplyBatch(acquire(), current.views(), auth);
     }
 
     /** Returns where the store is, for error messages. */

@@ -192,13 +192,10 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     }
 
     private ApplyBatch openBatch() {
-        ApplyBatch commands = batch;
-        if (commands == null) {
-            commands =
-                    new ApplyBatch(generations.acquire(), generations.current().views(), tables.auth());
-            batch = commands;
+        if (batch == null) {
+            batch = generations.openBatch(tables.auth());
         }
-        return commands;
+        return batch;
     }
 
     @Override
@@ -448,6 +445,11 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /** Returns the newest position at which the nodes compare their keys; null if none was applied since the start. */
     public @Nullable StateMark newestMark() {
         return marks.newest();
+    }
+
+    /** Returns the choice of the format on disk. */
+    public StoreFormat format() {
+        return generations.format();
     }
 
     /** Returns the hashes of this store, to compare nodes. */

@@ -25,8 +25,7 @@ final class StoreSnapshot implements StateSnapshot {
 
     /**
      * Returns the engine's files, or an empty list if the engine has none or if the files already contain later
-     * commands. That happens under heavy load, when the engine flushes again before its files are collected. The state
-     * is then written as a stream.
+     * commands. The state is then written as a stream.
      */
     @Override
     public List<StateFile> files() throws IOException {

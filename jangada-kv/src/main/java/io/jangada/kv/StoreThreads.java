@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.thread.BackgroundThread;
 import java.util.concurrent.Executor;
 
 /** The executors of a store, and the action that stops them. */

@@ -13,7 +13,9 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.kv.model.TxnRequest;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +55,9 @@ class OracleTest {
         for (int round = 0; round < 10; round++) {
             try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
                 assertThat(store.lastApplied()).isEqualTo(index);
+                if (round == 3) {
+                    store.format().usePeriods(5);
+                }
                 for (int i = 0; i < 30; i++) {
                     KvRequest request = next(random, oracle);
                     index++;
@@ -74,6 +79,9 @@ class OracleTest {
             RandomRequests random = new RandomRequests(seed);
             long index = 0;
             for (int i = 0; i < REQUESTS; i++) {
+                if (i == seed * 7 % REQUESTS) {
+                    store.format().usePeriods(1 + seed % 9);
+                }
                 KvRequest request = next(random, oracle);
                 byte[] command = KvCommands.encode(request);
                 index++;
@@ -93,7 +101,18 @@ class OracleTest {
             assertThat(store.revision()).as("seed %d", seed).isEqualTo(oracle.revision());
             assertThat(store.compactRevision()).as("seed %d", seed).isEqualTo(oracle.compacted());
             assertThat(store.stateHash()).as("seed %d", seed).isEqualTo(twin.stateHash());
+            assertThat(backupOf(store)).as("seed %d", seed).isEqualTo(backupOf(twin));
         }
+    }
+
+    private static byte[] backupOf(KeyValueStore store) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (BackupState state = store.backup()) {
+            state.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
     }
 
     /** Returns a random command. Half of the revocations that depend on a renewal name the last one. */

@@ -8,8 +8,6 @@ import io.jangada.api.StateSnapshot;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.PutRequest;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +32,7 @@ class SnapshotFilesTest {
         for (long seed = 0; seed < 8; seed++) {
             try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from-" + seed));
                     KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to-" + seed))) {
+                (seed % 2 == 0 ? store : other).format().usePeriods(10);
                 apply(other, new RandomRequests(seed + 5), 1, 20);
                 apply(store, new RandomRequests(seed), 1, REQUESTS);
                 try (StateSnapshot held = store.snapshot().orElseThrow()) {
@@ -110,22 +109,16 @@ class SnapshotFilesTest {
         }
     }
 
-    /**
-     * The commands exceed a memory table, so the files on disk have a later state and the snapshot is written as a
-     * stream.
-     */
+    /** The later commands fill several write buffers before the files are requested. */
     @Test
-    void ifTheFilesContainLaterCommandsTheStateIsWrittenAsAStream() throws IOException {
+    void theFilesHaveTheCapturedStateUnderHeavyLoad() throws IOException {
         try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from"));
                 KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to"))) {
             fill(store, 1, 50, 100);
             long hash = store.stateHash();
             try (StateSnapshot held = store.snapshot().orElseThrow()) {
                 fill(store, 51, 150, 500_000);
-                assertThat(held.files()).isEmpty();
-                ByteArrayOutputStream out = new ByteArrayOutputStream();
-                held.writeTo(out);
-                other.restore(50, 1, new ByteArrayInputStream(out.toByteArray()));
+                other.restoreFiles(50, 1, held.files());
             }
             assertThat(other.stateHash()).isEqualTo(hash);
         }

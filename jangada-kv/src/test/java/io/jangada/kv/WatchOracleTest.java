@@ -50,6 +50,9 @@ class WatchOracleTest {
                     new MemoryEngine(),
                     new StoreThreads(Runnable::run, delayed ? publications::add : Runnable::run, () -> {}),
                     System::nanoTime);
+            if (seed % 3 != 0) {
+                store.format().usePeriods(1 + seed % 7);
+            }
         }
 
         int execute() throws IOException {

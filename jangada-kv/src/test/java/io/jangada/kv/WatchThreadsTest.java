@@ -6,6 +6,7 @@ import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.WatchEvent;
+import io.jangada.kv.thread.BackgroundThread;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
 import java.util.ArrayList;

@@ -51,6 +51,15 @@ public interface Engine extends AutoCloseable {
         return true;
     }
 
+    /**
+     * Ensures that later snapshots do not keep the disk space of data that was deleted before this call.
+     *
+     * @return whether the disk had enough space for that
+     */
+    default boolean prepareReclaim() {
+        return true;
+    }
+
     /** Cancels a {@link #tryReclaim} that runs on another thread. That call and all later ones return false. */
     default void endReclaiming() {}
 

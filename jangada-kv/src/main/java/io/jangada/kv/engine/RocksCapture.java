@@ -4,78 +4,57 @@ import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileReader;
-import org.rocksdb.Status;
 
 /**
  * The state of a database at one moment, as files: tables, which are linked and not copied, and the small files that
  * describe them.
  *
- * <p>The constructor only closes the current memory table, so that writes continue at once. Another thread later waits
- * until that table is flushed and links the files on disk. If further memory tables were flushed meanwhile, the files
- * also contain later batches. The reader detects that by the applied index in the files.
+ * <p>The files are linked in the background, after all earlier batches and before any later one has reached them.
  */
 final class RocksCapture implements Engine.Capture {
     private static final String TABLE = ".sst";
     private static final String MANIFEST = "MANIFEST-";
     private static final String CURRENT = "CURRENT";
-    private static final long FLUSH_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final RocksDB db;
     private final Path folder;
     private final StoreFolder home;
     private final long number;
-    /**
-     * True when the memory table of the captured moment has been closed. If it is false, {@link #files} closes it
-     * first.
-     */
-    private boolean memoryTableClosed;
+    private final List<StateFile> files = new ArrayList<>();
 
+    /** The names of the tables that are in no earlier snapshot. */
+    private final List<String> newTables = new ArrayList<>();
+
+    private final CompletableFuture<?> collected;
+    private @Nullable Exception failure;
     private @Nullable Options options;
     private @Nullable RocksDB captured;
 
-    /** Closes the memory table of the database with this number. */
-    RocksCapture(RocksDB db, StoreFolder home, long number) throws RocksDBException {
+    /** Captures the database with this number. Does not wait for the disk. */
+    RocksCapture(RocksDB db, BufferedWrites writes, StoreFolder home, long number) {
         this.db = db;
         this.folder = home.database(number);
         this.home = home;
         this.number = number;
-        this.memoryTableClosed = closeMemoryTable();
+        this.collected = writes.flushAndRun(this::collect);
     }
 
-    /** Returns false while RocksDB rejects writes because its flushes lag behind. */
-    private boolean closeMemoryTable() throws RocksDBException {
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-            db.flush(options);
-            return true;
-        } catch (RocksDBException e) {
-            Status status = e.getStatus();
-            if (status != null && status.getCode() == Status.Code.TryAgain) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    @Override
-    public List<StateFile> files() throws IOException {
-        Path gathered = home.emptyCapture();
+    /** A failure ends only this capture, not the writes. */
+    private void collect() {
         try {
-            awaitFlush();
-            List<StateFile> files = new ArrayList<>();
+            Path gathered = home.emptyCapture();
             db.disableFileDeletions();
             try {
                 RocksDB.LiveFiles live = db.getLiveFiles(false);
@@ -85,26 +64,33 @@ final class RocksCapture implements Engine.Capture {
             } finally {
                 db.enableFileDeletions();
             }
-            return files;
-        } catch (RocksDBException e) {
+        } catch (RocksDBException | IOException | UncheckedIOException e) {
+            failure = e;
+        }
+    }
+
+    @Override
+    public List<StateFile> files() throws IOException {
+        Throwable problem = await();
+        if (problem != null) {
             throw new IOException(
-                    "cannot collect the files of the key-value store in " + folder + ": " + e.getMessage(), e);
+                    "cannot collect the files of the key-value store in " + folder + ": " + problem.getMessage(),
+                    problem);
         }
+        for (String name : newTables) {
+            requireIntact(name);
+        }
+        return List.copyOf(files);
     }
 
-    private void awaitFlush() throws RocksDBException, IOException {
-        long begin = System.nanoTime();
-        while (!isFlushed()) {
-            if (System.nanoTime() - begin > FLUSH_PATIENCE_NANOS) {
-                throw new IOException("the key-value store in " + folder + " was not flushed within a minute");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+    /** Waits until the files are collected, and returns why that has failed; null after success. */
+    private @Nullable Throwable await() {
+        try {
+            collected.join();
+            return failure;
+        } catch (CompletionException e) {
+            return e.getCause();
         }
-    }
-
-    private boolean isFlushed() throws RocksDBException {
-        memoryTableClosed = memoryTableClosed || closeMemoryTable();
-        return memoryTableClosed && db.getLongProperty("rocksdb.num-immutable-mem-table") == 0;
     }
 
     private Path capture(String name, long manifestBytes, Path gathered) throws IOException {
@@ -112,7 +98,7 @@ final class RocksCapture implements Engine.Capture {
         Path target = gathered.resolve(name);
         if (name.endsWith(TABLE)) {
             if (!StoreFolder.isShared(source)) {
-                requireIntact(source);
+                newTables.add(name);
             }
             StoreFolder.link(StateFile.at(source), target);
         } else if (name.startsWith(MANIFEST)) {
@@ -131,13 +117,12 @@ final class RocksCapture implements Engine.Capture {
      * Checks a table that is in no earlier snapshot. A snapshot has its own checksums: without this check, a table that
      * was damaged before would look intact in the snapshot and be sent to other members.
      */
-    private void requireIntact(Path table) throws IOException {
-        try (Options few = new Options();
-                SstFileReader reader = new SstFileReader(few)) {
-            reader.open(table.toString());
-            reader.verifyChecksum();
+    private void requireIntact(String name) throws IOException {
+        Path table = folder.resolve(name);
+        try {
+            RocksTables.verify(home.captureFolder().resolve(name));
         } catch (RocksDBException e) {
-            if (!RocksEngine.isDamage(e)) {
+            if (!RocksDatabase.isDamage(e)) {
                 throw new IOException(
                         "cannot read the file " + table + " of the key-value store: " + e.getMessage(), e);
             }
@@ -168,6 +153,7 @@ final class RocksCapture implements Engine.Capture {
 
     @Override
     public void close() {
+        Throwable unused = await();
         RocksDB database = captured;
         if (database != null) {
             database.close();

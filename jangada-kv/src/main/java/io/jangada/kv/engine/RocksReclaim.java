@@ -34,6 +34,11 @@ final class RocksReclaim {
         return folder.toFile().getUsableSpace();
     }
 
+    /** Returns whether the work can start if this much data must be written first. */
+    boolean hasSpaceFor(long bytes) {
+        return !ended && usableBytes() >= Math.max(LEAST_FREE_BYTES, bytes + LEAST_FREE_BYTES / 2);
+    }
+
     /**
      * Repeats the work as long as each attempt frees space for the next one.
      *

@@ -10,14 +10,14 @@ import org.rocksdb.Slice;
 
 /** A snapshot of a RocksDB database. */
 final class RocksSnapshot implements Snapshot {
-    private final RocksEngine engine;
+    private final RocksDatabase database;
     private final RocksDB db;
     private final org.rocksdb.Snapshot moment;
     private final ReadOptions options;
 
-    RocksSnapshot(RocksEngine engine, RocksDB db) {
+    RocksSnapshot(RocksDatabase database, RocksDB db) {
         this.db = db;
-        this.engine = engine;
+        this.database = database;
         this.moment = db.getSnapshot();
         this.options = new ReadOptions().setSnapshot(moment);
     }
@@ -27,7 +27,7 @@ final class RocksSnapshot implements Snapshot {
         try {
             return db.get(options, key);
         } catch (RocksDBException e) {
-            throw engine.failed("read", e);
+            throw database.failed("read", e);
         }
     }
 
@@ -77,7 +77,7 @@ final class RocksSnapshot implements Snapshot {
             try {
                 iterator.status();
             } catch (RocksDBException e) {
-                throw engine.failed("read", e);
+                throw database.failed("read", e);
             }
             return false;
         }

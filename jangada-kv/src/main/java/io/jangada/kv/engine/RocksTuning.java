@@ -2,63 +2,83 @@ package io.jangada.kv.engine;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.CompactionPriority;
+import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
- * The options of RocksDB. One store uses at most about 64 MiB of native memory: two write buffers of 16 MiB, and a
- * cache of 32 MiB that also holds indexes and filters. Three nodes therefore fit on a small machine.
+ * The options of RocksDB. One store uses about 32 MiB of native memory for a cache that also holds indexes and filters,
+ * and up to 32 MiB for memory tables while {@link BufferedWrites} has no memory.
  */
 final class RocksTuning implements AutoCloseable {
     private static final long CACHE_BYTES = 32L << 20;
+
     /**
      * Four cache shards. The default for this size is 64 shards of half a MiB, in which filters evict each other; a put
      * then takes five times as long.
      */
     private static final int CACHE_SHARD_BITS = 2;
+
     /** The part of the cache that is reserved for indexes and filters. */
     private static final double INDEX_SHARE = 0.6;
 
-    private static final long WRITE_BUFFER_BYTES = 16L << 20;
+    private static final long TABLE_BYTES = 16L << 20;
+
     /**
      * The approximate amount of data that RocksDB rewrites in one step. The disk needs space for the old and the new
-     * tables at the same time.
+     * tables at the same time. A step that merges new tables can be larger.
      */
     private static final long STEP_BYTES = 64L << 20;
 
+    /** The number of new tables from which on they are merged. A full write buffer adds about three. */
+    private static final int NEW_TABLES = 16;
+
+    /** LZ4 skips data without repetitions faster at a negative level. */
+    private static final int COMPRESSION_LEVEL = -8;
+
     private static final long LOG_FILE_BYTES = 1L << 20;
 
-    private final LRUCache cache;
-    private final BloomFilter filter;
+    private final LRUCache cache = new LRUCache(CACHE_BYTES, CACHE_SHARD_BITS, false, INDEX_SHARE);
+    private final BloomFilter filter = new BloomFilter(10);
+    private final CompressionOptions compression = new CompressionOptions().setLevel(COMPRESSION_LEVEL);
+
+    /** A table with keys of two sections would be rewritten whenever keys are appended to the first one. */
+    private final SstPartitionerFixedPrefixFactory sections = new SstPartitionerFixedPrefixFactory(1);
+
     private final Options options;
 
-    private RocksTuning(LRUCache cache, BloomFilter filter, Options options) {
-        this.cache = cache;
-        this.filter = filter;
-        this.options = options;
-    }
-
-    static RocksTuning create() {
-        LRUCache cache = new LRUCache(CACHE_BYTES, CACHE_SHARD_BITS, false, INDEX_SHARE);
-        BloomFilter filter = new BloomFilter(10);
+    RocksTuning() {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setBlockSize(8 << 10)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
+                // The indexes and filters of a large store exceed the cache. A read then loads only small parts.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
                 .setFilterPolicy(filter);
-        Options options = new Options()
+        options = new Options()
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(table)
-                .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                .setWriteBufferSize(TABLE_BYTES)
                 .setMaxWriteBufferNumber(2)
-                .setTargetFileSizeBase(WRITE_BUFFER_BYTES)
-                .setMaxBytesForLevelBase(STEP_BYTES)
+                .setTargetFileSizeBase(TABLE_BYTES)
+                .setMaxBytesForLevelBase(2 * STEP_BYTES)
                 .setMaxCompactionBytes(STEP_BYTES)
+                .setSstPartitionerFactory(sections)
+                .setLevel0FileNumCompactionTrigger(NEW_TABLES)
+                .setLevel0SlowdownWritesTrigger(3 * NEW_TABLES)
+                .setLevel0StopWritesTrigger(4 * NEW_TABLES)
+                // The default order takes the cheapest table first, so that tables of other sections accumulate.
+                .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setCompressionOptions(compression)
                 .setMaxOpenFiles(256)
                 .setMaxBackgroundJobs(2)
                 // A failed write must stop the node, so RocksDB may not retry it.
@@ -68,7 +88,6 @@ final class RocksTuning implements AutoCloseable {
                 .setMaxLogFileSize(LOG_FILE_BYTES)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0);
-        return new RocksTuning(cache, filter, options);
     }
 
     Options options() {
@@ -78,6 +97,8 @@ final class RocksTuning implements AutoCloseable {
     @Override
     public void close() {
         options.close();
+        sections.close();
+        compression.close();
         filter.close();
         cache.close();
     }

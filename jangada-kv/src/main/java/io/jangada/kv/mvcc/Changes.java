@@ -44,7 +44,7 @@ final class Changes {
         long create = old == null ? revision : Version.create(old);
         long version = old == null ? 1 : Version.version(old) + 1;
         if (old != null) {
-            overlay.put(RecordKeys.history(request.key(), revision, count), old);
+            overlay.put(overlay.history().recordKey(request.key(), revision, count), old);
         }
         overlay.put(recordKey, Version.encode(new KeyValue(request.key(), create, revision, version, value, lease)));
         LeaseTable.move(overlay, request.key(), old == null ? 0 : Version.lease(old), lease);
@@ -58,7 +58,7 @@ final class Changes {
         long deleted = 0;
         KeyRange range = KeyRange.of(request.key(), request.rangeEnd());
         // The iteration sees the keys that existed when it started. Deleting them meanwhile does not affect it.
-        try (Versions versions = Versions.open(overlay, range, Versions.CURRENT)) {
+        try (Versions versions = Versions.current(overlay, range)) {
             while (versions.next()) {
                 Bytes key = versions.key();
                 byte[] old = versions.version();
@@ -83,7 +83,7 @@ final class Changes {
     }
 
     private void delete(Bytes key, byte[] old) {
-        overlay.put(RecordKeys.history(key, before + 1, count), old);
+        overlay.put(overlay.history().recordKey(key, before + 1, count), old);
         overlay.delete(RecordKeys.current(key));
         LeaseTable.move(overlay, key, Version.lease(old), 0);
         record(new Event(true, true, key));

@@ -22,7 +22,7 @@ final class Comparisons {
     private static boolean holds(Keyspace keyspace, Compare compare) {
         boolean any = false;
         KeyRange range = KeyRange.of(compare.key(), compare.rangeEnd());
-        try (Versions versions = Versions.open(keyspace, range, Versions.CURRENT)) {
+        try (Versions versions = Versions.current(keyspace, range)) {
             while (versions.next()) {
                 any = true;
                 if (!accepts(compare, order(compare, versions.version()))) {

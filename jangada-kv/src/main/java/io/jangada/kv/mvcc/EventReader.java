@@ -21,6 +21,8 @@ public final class EventReader implements AutoCloseable {
     private final Keyspace keyspace;
     private final Predicate<Bytes> wanted;
     private final boolean previous;
+    private final HistoryLayout history;
+    private final long lastRevision;
     private final Cursor events;
     private boolean ahead;
 
@@ -34,6 +36,8 @@ public final class EventReader implements AutoCloseable {
         this.keyspace = keyspace;
         this.wanted = wanted;
         this.previous = previous;
+        this.history = HistoryLayout.of(keyspace);
+        this.lastRevision = Meta.of(keyspace).revision();
         this.events = keyspace.scan(RecordKeys.event(fromRevision, 0), RecordKeys.eventEnd());
         this.ahead = events.next();
     }
@@ -76,7 +80,7 @@ public final class EventReader implements AutoCloseable {
         Bytes key = event.key();
         KeyValue old = null;
         if (withOld && event.replaced()) {
-            byte[] replaced = keyspace.get(RecordKeys.history(key, revision, sub));
+            byte[] replaced = keyspace.get(history.recordKey(key, revision, sub));
             old = replaced == null ? null : Version.decode(key, replaced);
         }
         if (event.deletion()) {
@@ -101,14 +105,10 @@ public final class EventReader implements AutoCloseable {
         if (isCurrent && only) {
             return current;
         }
-        try (Cursor later = keyspace.scan(
-                RecordKeys.history(key, revision, sub + 1),
-                RecordKeys.history(key, Long.MAX_VALUE, Integer.MAX_VALUE))) {
-            if (later.next()) {
-                return later.value();
-            }
-        }
-        return isCurrent ? current : null;
+        // The next change is at the latest the one that has put the current version.
+        long last = current == null ? lastRevision : Version.mod(current);
+        byte[] replaced = history.firstReplaced(keyspace, key, revision, sub + 1, last);
+        return replaced == null && isCurrent ? current : replaced;
     }
 
     @Override

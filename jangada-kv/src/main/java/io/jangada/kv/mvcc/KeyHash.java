@@ -31,8 +31,8 @@ public record KeyHash(long hash, @Nullable Bytes next) {
         Hasher hasher = new Hasher();
         hasher.add(revision);
         long left = maxBytes;
-        long at = revision == view.meta().revision() ? Versions.CURRENT : revision;
-        try (Versions versions = Versions.open(view, KeyRange.of(from, NO_END), at)) {
+        try (Versions versions = Versions.open(
+                view, KeyRange.of(from, NO_END), revision, view.meta().revision())) {
             while (versions.next()) {
                 Bytes key = versions.key();
                 if (left <= 0) {

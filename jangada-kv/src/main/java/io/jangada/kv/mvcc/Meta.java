@@ -42,6 +42,11 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
      * that cannot revert them therefore reject the store.
      */
     private static final int PARTIAL = 0x100;
+
+    /** Added to the format version if the {@link HistoryLayout} has periods. A stream never has them. */
+    private static final int PERIODS = 0x200;
+
+    private static final int FLAGS = PARTIAL | PERIODS;
     /** The format version of a store since its first user or role, and the newest that this code reads. */
     static final int FORMAT_WITH_USERS = 4;
 
@@ -98,16 +103,16 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
         return out;
     }
 
-    static byte[] encodeFormat(int version) {
+    static byte[] encodeFormat(int version, HistoryLayout history) {
         byte[] out = new byte[MAGIC.length + 4];
         System.arraycopy(MAGIC, 0, out, 0, MAGIC.length);
-        RecordKeys.putInt(out, MAGIC.length, version);
+        RecordKeys.putInt(out, MAGIC.length, history.hasPeriods() ? version | PERIODS : version);
         return out;
     }
 
     /** Returns the record {@link RecordKeys#FORMAT} of a store with partial changes. */
-    static byte[] encodePartialFormat(int version) {
-        return encodeFormat(version | PARTIAL);
+    static byte[] encodePartialFormat(int version, HistoryLayout history) {
+        return encodeFormat(version | PARTIAL, history);
     }
 
     /** Returns whether the store has partial changes. */
@@ -124,13 +129,13 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     /** Returns the format version of a store. */
     static int formatOf(Keyspace keyspace) {
         byte[] format = keyspace.get(RecordKeys.FORMAT);
-        return format == null ? FORMAT_VERSION : RecordKeys.getInt(format, MAGIC.length) & ~PARTIAL;
+        return format == null ? FORMAT_VERSION : RecordKeys.getInt(format, MAGIC.length) & ~FLAGS;
     }
 
     /** Raises the format version of a store if it is lower than this one. */
     static void requireFormat(Overlay overlay, int version) {
         if (formatOf(overlay) < version) {
-            overlay.put(RecordKeys.FORMAT, encodeFormat(version));
+            overlay.put(RecordKeys.FORMAT, encodeFormat(version, overlay.history()));
         }
     }
 
@@ -214,7 +219,7 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
         if (!ours) {
             throw otherProgram(engine);
         }
-        int version = RecordKeys.getInt(format, MAGIC.length) & ~PARTIAL;
+        int version = RecordKeys.getInt(format, MAGIC.length) & ~FLAGS;
         if (version < FORMAT_VERSION || version > FORMAT_WITH_USERS) {
             throw new EngineException("the key-value store in " + engine.place() + " has format version " + version
                     + ", but this program reads only versions up to " + FORMAT_WITH_USERS

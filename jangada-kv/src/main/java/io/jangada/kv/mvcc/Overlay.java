@@ -40,6 +40,10 @@ final class Overlay implements Keyspace, AutoCloseable {
         this.views = views;
     }
 
+    HistoryLayout history() {
+        return views.history();
+    }
+
     void put(byte[] key, byte[] value) {
         set(key, value);
     }
@@ -70,7 +74,7 @@ final class Overlay implements Keyspace, AutoCloseable {
                 rest.put(key, value);
             }
         });
-        part.put(RecordKeys.FORMAT, Meta.encodePartialFormat(Meta.formatOf(this)));
+        part.put(RecordKeys.FORMAT, Meta.encodePartialFormat(Meta.formatOf(this), history()));
         Snapshot state = views.writePart(part);
         states.add(state);
         base = state;
@@ -83,7 +87,7 @@ final class Overlay implements Keyspace, AutoCloseable {
      */
     Batch toBatch() {
         if (!states.isEmpty()) {
-            put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.formatOf(this)));
+            put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.formatOf(this), history()));
         }
         Batch batch = new Batch();
         changes.forEach((key, value) -> add(key, value, batch));

@@ -22,8 +22,8 @@ final class PartialChanges {
             }
             try (Overlay overlay = new Overlay(state, views)) {
                 revert(overlay, meta.revision());
-                overlay.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.formatOf(overlay)));
-                engine.write(overlay.toBatch());
+                overlay.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.formatOf(overlay), overlay.history()));
+                views.writePart(overlay.toBatch()).close();
             }
         }
     }
@@ -45,8 +45,8 @@ final class PartialChanges {
     private static void revert(Overlay overlay, long revision, byte[] eventKey, Event event) {
         byte[] before = null;
         if (event.replaced()) {
-            byte[] position = RecordKeys.history(
-                    event.key(), RecordKeys.revisionOfEvent(eventKey), RecordKeys.subOfEvent(eventKey));
+            byte[] position = overlay.history()
+                    .recordKey(event.key(), RecordKeys.revisionOfEvent(eventKey), RecordKeys.subOfEvent(eventKey));
             before = overlay.get(position);
             overlay.delete(position);
         }

@@ -44,7 +44,7 @@ public final class PhysicalCompaction {
         this.engine = engine;
         this.views = views;
         this.executor = executor;
-        this.reclaim = new SpaceReclaim(engine, pressure);
+        this.reclaim = new SpaceReclaim(engine, views, pressure);
     }
 
     /** Schedules the removal of all changes before this revision, which is the compact revision of the current view. */
@@ -220,7 +220,7 @@ public final class PhysicalCompaction {
         if (step == EVENTS_PER_STEP) {
             return true;
         }
-        freeSpace(removed, to);
+        freeSpace(removed, before);
         synchronized (this) {
             done = before;
         }
@@ -228,9 +228,9 @@ public final class PhysicalCompaction {
         return true;
     }
 
-    private static void remove(byte[] recordKey, Event event, long before, View view, Batch batch) {
+    private void remove(byte[] recordKey, Event event, long before, View view, Batch batch) {
         long revision = RecordKeys.revisionOfEvent(recordKey);
-        byte[] replaced = RecordKeys.history(event.key(), revision, RecordKeys.subOfEvent(recordKey));
+        byte[] replaced = views.history().recordKey(event.key(), revision, RecordKeys.subOfEvent(recordKey));
         if (revision < before) {
             batch.delete(recordKey);
             if (event.replaced()) {
@@ -244,11 +244,11 @@ public final class PhysicalCompaction {
         }
     }
 
-    private void freeSpace(long removed, byte[] end) {
+    private void freeSpace(long removed, long revision) {
         if (removed > 0) {
             views.refresh();
         }
-        retryUnless(reclaim.removed(removed, end));
+        retryUnless(reclaim.removed(removed, revision));
     }
 
     private void retryUnless(boolean reclaimed) {

@@ -91,10 +91,7 @@ public final class RangeRead {
     /** Opens the versions of all keys in the range. */
     static Versions versions(Keyspace keyspace, long currentRevision, RangeRequest request) {
         KeyRange range = KeyRange.of(request.key(), request.rangeEnd());
-        long at = request.revision() <= 0 || request.revision() == currentRevision
-                ? Versions.CURRENT
-                : request.revision();
-        return Versions.open(keyspace, range, at);
+        return Versions.open(keyspace, range, request.revision(), currentRevision);
     }
 
     private static long count(Versions versions) {

@@ -8,9 +8,10 @@ import java.util.Arrays;
  *
  * <ul>
  *   <li>{@code 00} the format; {@code 01} applied index, revision and so on; {@code 02} the applied index for which the
- *       term in {@code 01} is exact;
+ *       term in {@code 01} is exact; {@code 03} the {@link HistoryLayout};
  *   <li>{@code 10 key} the current version of a key;
  *   <li>{@code 20 escaped-key revision sub} the version that the change {@code (revision, sub)} replaced or deleted;
+ *   <li>{@code 21 period 20 escaped-key revision sub} the same in a period of revisions;
  *   <li>{@code 30 revision sub} the change itself: its type and its key;
  *   <li>{@code 40 id} a lease; {@code 41 id key} a key that is attached to it;
  *   <li>{@code 42 type member} an alarm;
@@ -24,9 +25,11 @@ final class RecordKeys {
     static final byte[] FORMAT = {0x00};
     static final byte[] META = {0x01};
     static final byte[] EXACT_TERM = {0x02};
+    static final byte[] HISTORY_LAYOUT = {0x03};
 
     private static final byte CURRENT = 0x10;
     private static final byte HISTORY = 0x20;
+    private static final byte PERIOD = 0x21;
     private static final byte EVENT = 0x30;
     private static final byte LEASE = 0x40;
     private static final byte LEASED_KEY = 0x41;
@@ -37,6 +40,7 @@ final class RecordKeys {
     static final byte[] TOKEN_KEY = {0x46};
     static final byte TOKEN = 0x47;
     private static final int POSITION_BYTES = 12;
+    private static final int PERIOD_BYTES = 9;
 
     private RecordKeys() {}
 
@@ -66,7 +70,7 @@ final class RecordKeys {
     /** Returns whether this record is a version of a key, an event, or the connection of a key with its lease. */
     static boolean isOfKey(byte[] recordKey) {
         return switch (recordKey[0]) {
-            case CURRENT, HISTORY, EVENT, LEASED_KEY -> true;
+            case CURRENT, HISTORY, PERIOD, EVENT, LEASED_KEY -> true;
             default -> false;
         };
     }
@@ -119,6 +123,18 @@ final class RecordKeys {
         out[at] = 0;
         out[at + 1] = 1;
         return out;
+    }
+
+    static byte[] withPeriod(long period, byte[] recordKey) {
+        byte[] out = new byte[PERIOD_BYTES + recordKey.length];
+        out[0] = PERIOD;
+        putLong(out, 1, period);
+        System.arraycopy(recordKey, 0, out, PERIOD_BYTES, recordKey.length);
+        return out;
+    }
+
+    static byte[] withoutPeriod(byte[] recordKey) {
+        return Arrays.copyOfRange(recordKey, PERIOD_BYTES, recordKey.length);
     }
 
     static Bytes keyOfHistory(byte[] recordKey) {

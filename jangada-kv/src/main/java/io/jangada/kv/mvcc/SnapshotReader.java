@@ -63,7 +63,7 @@ public final class SnapshotReader {
                         + meta.appliedIndex());
             }
             Batch first = new Batch();
-            first.put(RecordKeys.FORMAT, Meta.encodeFormat(format));
+            first.put(RecordKeys.FORMAT, Meta.encodeFormat(format, HistoryLayout.BY_KEY));
             meta.applied(index, term).writeTo(first);
             target.accept(first);
             records();

@@ -54,7 +54,7 @@ public final class SnapshotWriter {
                 record(current.key(), current.value());
             }
         }
-        try (Cursor history = view.scan(RecordKeys.historyBegin(), RecordKeys.historyEnd())) {
+        try (Cursor history = HistoryLayout.scanAll(view)) {
             while (history.next()) {
                 byte[] key = history.key();
                 byte[] version = history.value();

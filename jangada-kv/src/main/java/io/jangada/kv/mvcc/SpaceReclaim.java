@@ -17,12 +17,14 @@ final class SpaceReclaim {
     private static final long ENOUGH_CHANGES = 10_000;
 
     private final Engine engine;
+    private final Views views;
     private final DiskPressure pressure;
     private long pendingChanges;
     private boolean failureLogged;
 
-    SpaceReclaim(Engine engine, DiskPressure pressure) {
+    SpaceReclaim(Engine engine, Views views, DiskPressure pressure) {
         this.engine = engine;
+        this.views = views;
         this.pressure = pressure;
     }
 
@@ -31,14 +33,15 @@ final class SpaceReclaim {
      *
      * @return whether no work is left; if not, call {@link #everything} later
      */
-    boolean removed(long changes, byte[] endOfEvents) {
+    boolean removed(long changes, long lastRevision) {
         pendingChanges += changes;
         if (pressure.isHigh()) {
             return pendingChanges == 0 || everything();
         }
         return pendingChanges < ENOUGH_CHANGES
-                || attempt(() -> engine.tryReclaim(RecordKeys.event(0, 0), endOfEvents)
-                        && engine.tryReclaim(RecordKeys.historyBegin(), RecordKeys.historyEnd()));
+                || attempt(() -> engine.tryReclaim(RecordKeys.event(0, 0), RecordKeys.event(lastRevision + 1, 0))
+                        && engine.tryReclaim(
+                                RecordKeys.historyBegin(), views.history().endOf(lastRevision)));
     }
 
     /** Frees the space of all deleted data and returns whether that succeeded. */
@@ -53,7 +56,9 @@ final class SpaceReclaim {
     private boolean attempt(Attempt attempt) {
         boolean done;
         try {
-            done = attempt.succeeds();
+            boolean prepared = engine.prepareReclaim();
+            views.refresh();
+            done = prepared && attempt.succeeds();
         } catch (EngineException e) {
             LOG.warn(
                     "cannot free the disk space of deleted data in {}; the store tries again later", engine.place(), e);

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 interface Versions extends AutoCloseable {
 
-    /** Stands for the current revision. */
-    long CURRENT = 0;
-
     boolean next();
 
     Bytes key();
@@ -24,35 +21,32 @@ interface Versions extends AutoCloseable {
     @Override
     void close();
 
-    static Versions open(Keyspace keyspace, KeyRange range, long revision) {
+    static Versions current(Keyspace keyspace, KeyRange range) {
         if (range.single()) {
-            return new SingleVersion(
-                    range.start(),
-                    revision == CURRENT
-                            ? keyspace.get(RecordKeys.current(range.start()))
-                            : at(keyspace, range.start(), revision));
+            return new SingleVersion(range.start(), keyspace.get(RecordKeys.current(range.start())));
         }
-        if (range.isEmpty()) {
-            return new SingleVersion(range.start(), null);
-        }
-        return revision == CURRENT ? new CurrentVersions(keyspace, range) : new VersionsAt(keyspace, range, revision);
+        return range.isEmpty() ? new SingleVersion(range.start(), null) : new CurrentVersions(keyspace, range);
     }
 
-    private static byte @Nullable [] at(Keyspace keyspace, Bytes key, long revision) {
+    /** Opens the versions at a revision. Revision 0 or less stands for the current one. */
+    static Versions open(Keyspace keyspace, KeyRange range, long revision, long currentRevision) {
+        if (revision <= 0 || revision == currentRevision || range.isEmpty()) {
+            return current(keyspace, range);
+        }
+        return range.single()
+                ? new SingleVersion(range.start(), at(keyspace, range.start(), revision, currentRevision))
+                : new VersionsAt(keyspace, range, revision, currentRevision);
+    }
+
+    private static byte @Nullable [] at(Keyspace keyspace, Bytes key, long revision, long currentRevision) {
         byte[] current = keyspace.get(RecordKeys.current(key));
         if (current != null && Version.mod(current) <= revision) {
             return current;
         }
         // This is the version that the first change after the revision replaced. It can be newer than the revision
         // itself.
-        try (Cursor history = keyspace.scan(
-                RecordKeys.history(key, revision + 1, 0), RecordKeys.history(key, Long.MAX_VALUE, Integer.MAX_VALUE))) {
-            if (history.next()) {
-                byte[] replaced = history.value();
-                return Version.mod(replaced) <= revision ? replaced : null;
-            }
-            return null;
-        }
+        byte[] replaced = HistoryLayout.of(keyspace).firstReplaced(keyspace, key, revision + 1, 0, currentRevision);
+        return replaced != null && Version.mod(replaced) <= revision ? replaced : null;
     }
 
     /** An iterator over one version or none. */

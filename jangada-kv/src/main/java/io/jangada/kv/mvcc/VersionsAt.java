@@ -21,10 +21,11 @@ final class VersionsAt implements Versions {
     private @Nullable Bytes key;
     private byte @Nullable [] version;
 
-    VersionsAt(Keyspace keyspace, KeyRange range, long revision) {
+    VersionsAt(Keyspace keyspace, KeyRange range, long revision, long currentRevision) {
         this.revision = revision;
+        this.history = HistoryLayout.of(keyspace)
+                .scan(keyspace, range.historyFrom(), range.historyTo(), revision + 1, currentRevision);
         this.current = keyspace.scan(range.currentFrom(), range.currentTo());
-        this.history = keyspace.scan(range.historyFrom(), range.historyTo());
         advanceCurrent();
         advanceHistory();
     }

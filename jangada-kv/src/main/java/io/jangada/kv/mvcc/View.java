@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 public final class View implements Snapshot {
     private final Snapshot snapshot;
     private final Meta meta;
+    private final NewestVersions newest;
     private final Runnable whenFree;
     private final AtomicInteger holders = new AtomicInteger(1);
 
-    View(Snapshot snapshot, Meta meta, Runnable whenFree) {
+    View(Snapshot snapshot, Meta meta, NewestVersions newest, Runnable whenFree) {
         this.snapshot = snapshot;
         this.meta = meta;
+        this.newest = newest;
         this.whenFree = whenFree;
     }
 
@@ -27,7 +29,8 @@ public final class View implements Snapshot {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-        return snapshot.get(key);
+        byte[] cached = newest.get(key, meta.revision());
+        return cached != null ? cached : snapshot.get(key);
     }
 
     @Override

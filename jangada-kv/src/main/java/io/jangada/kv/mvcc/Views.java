@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Views {
     private final Engine engine;
+    private final NewestVersions newest;
+    private volatile HistoryLayout history;
     /** Guards {@code open}, and changes of {@code current} together with the write that they belong to. */
     private final Object lock = new Object();
 
@@ -26,10 +28,14 @@ public final class Views {
     public Views(Engine engine) {
         this.engine = engine;
         Meta meta = Meta.load(engine);
+        this.newest = new NewestVersions(engine);
+        try (Snapshot state = engine.snapshot()) {
+            this.history = HistoryLayout.of(state);
+        }
         PartialChanges.revert(engine, this, meta);
         if (meta.isEmpty()) {
             Batch first = new Batch();
-            first.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.FORMAT_VERSION));
+            first.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.FORMAT_VERSION, history));
             first.put(RecordKeys.META, meta.encode());
             engine.write(first);
         }
@@ -58,16 +64,37 @@ public final class Views {
 
     /** Writes only the last applied entry. */
     public void commitIndex(LogPosition applied) {
-        View view = acquire();
-        if (view == null) {
-            throw new IllegalStateException("the key-value store in " + engine.place() + " is closed");
-        }
-        try (view) {
+        try (View view = acquireOpen()) {
             Meta meta = view.meta().applied(applied.index(), applied.term());
             Batch batch = new Batch();
             meta.writeTo(batch);
             write(batch, meta);
         }
+    }
+
+    /** Stores the history of all later revisions in periods, unless it has periods. Call this between two batches. */
+    public void usePeriods(long periodLength) {
+        if (!history.hasPeriods()) {
+            try (View view = acquireOpen()) {
+                history = new HistoryLayout(view.meta().revision() + 1, periodLength);
+                Batch batch = new Batch();
+                batch.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.formatOf(view), history));
+                batch.put(RecordKeys.HISTORY_LAYOUT, history.encode());
+                write(batch, view.meta());
+            }
+        }
+    }
+
+    HistoryLayout history() {
+        return history;
+    }
+
+    private View acquireOpen() {
+        View view = acquire();
+        if (view == null) {
+            throw new IllegalStateException("the key-value store in " + engine.place() + " is closed");
+        }
+        return view;
     }
 
     /** Returns the size of changes from which on they are written before their batch is complete. */
@@ -80,6 +107,7 @@ public final class Views {
         synchronized (lock) {
             partial = true;
             engine.write(part);
+            newest.update(part);
             return engine.snapshot();
         }
     }
@@ -87,6 +115,7 @@ public final class Views {
     private void write(Batch batch, Meta meta) {
         synchronized (lock) {
             engine.write(batch);
+            newest.update(batch);
             partial = false;
             replace(meta);
         }
@@ -114,7 +143,7 @@ public final class Views {
     }
 
     private View newView(Meta meta) {
-        View view = new View(engine.snapshot(), meta, this::closedOne);
+        View view = new View(engine.snapshot(), meta, newest, this::closedOne);
         open++;
         return view;
     }
@@ -138,6 +167,7 @@ public final class Views {
      * Accepts no more readers and runs the action when the last reader ends: at once, or on the thread of that reader.
      */
     public void retire(Runnable action) {
+        newest.close();
         View last;
         synchronized (lock) {
             last = current;
@@ -151,6 +181,7 @@ public final class Views {
 
     /** Accepts no more readers and waits until the last one ends. */
     public void close() {
+        newest.close();
         boolean interrupted = false;
         synchronized (lock) {
             View last = current;

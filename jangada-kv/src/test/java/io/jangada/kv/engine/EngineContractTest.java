@@ -2,6 +2,7 @@ package io.jangada.kv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.memory.ChunkPool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +29,16 @@ class EngineContractTest {
     void diskIsAnOrderedMapWithSnapshots(@TempDir Path folder) throws IOException {
         for (long seed = 0; seed < 12; seed++) {
             run(RocksEngine.open(folder.resolve("seed-" + seed)), seed);
+        }
+    }
+
+    /** The open snapshots exhaust the small pools, so batches also go directly to the database. */
+    @Test
+    void diskIsTheSameWithLittleMemory(@TempDir Path folder) throws IOException {
+        for (int seed = 0; seed < (Boolean.getBoolean("jangada.long") ? 240 : 12); seed++) {
+            ChunkPool pool = new ChunkPool(seed % 4 == 3 ? 12 : 1_024, 2 * (seed % 12));
+            run(RocksEngine.open(folder.resolve("seed-" + seed), pool), seed);
+            assertThat(pool.availableBytes()).isEqualTo(pool.capacityBytes());
         }
     }
 
@@ -70,6 +81,11 @@ class EngineContractTest {
                 }
             }
             engine.write(batch);
+            if (engine instanceof RocksEngine && random.nextInt(4) == 0) {
+                try (Snapshot now = engine.snapshot()) {
+                    compare(now, model, random);
+                }
+            }
             if (random.nextInt(10) == 0) {
                 snapshots.add(engine.snapshot());
                 models.add(new TreeMap<>(model));

@@ -2,45 +2,43 @@ package io.jangada.kv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.memory.ChunkPool;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.FlushOptions;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteOptions;
 
-/**
- * Tests a snapshot that starts while RocksDB rejects writes: collecting its files waits, but the applying thread does
- * not.
- */
+/** Tests a snapshot that starts while the disk hangs: collecting its files waits, but the applying thread does not. */
 class RocksCaptureTest {
-    private static final byte[] VALUE = new byte[100];
+    private static final byte[] KEY = {1};
 
     @Test
-    @Timeout(value = 60, unit = TimeUnit.SECONDS)
-    void aSnapshotWaitsUntilRocksDbTakesWritesAgain(@TempDir Path folder) throws IOException, RocksDBException {
+    @Timeout(60)
+    void aSnapshotWaitsForTheDiskAndContainsNoLaterBatch(@TempDir Path folder) throws IOException {
         StoreFolder home = StoreFolder.open(folder);
         RocksLibrary.load(home);
-        try (Options options = new Options().setCreateIfMissing(true).setMaxWriteBufferNumber(2);
-                RocksDB db = RocksDB.open(options, home.database(1).toString());
-                FlushOptions aside = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
-                WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
-            db.pauseBackgroundWork();
-            for (byte key = 0; key < 2; key++) {
-                db.put(unlogged, new byte[] {key}, VALUE);
-                db.flush(aside);
-            }
-            assertThat(db.getLongProperty("rocksdb.is-write-stopped")).isEqualTo(1);
-            try (RocksCapture capture = new RocksCapture(db, home, 1)) {
-                db.continueBackgroundWork();
+        CompletableFuture<Boolean> disk = new CompletableFuture<>();
+        try (RocksDatabase database = RocksDatabase.open(home, 1);
+                BufferedWrites writes = new BufferedWrites(database, new ChunkPool(1_024, 12))) {
+            Future<?> hanging = writes.flushAndRun(disk::join);
+            writes.write(put((byte) 1));
+            try (RocksCapture capture = new RocksCapture(database.db(), writes, home, 1)) {
+                writes.write(put((byte) 2));
+                assertThat(hanging).isNotDone();
+                disk.complete(true);
+                writes.flush();
                 assertThat(capture.files()).anyMatch(file -> file.name().endsWith(".sst"));
-                assertThat(capture.get(new byte[] {1})).isEqualTo(VALUE);
+                assertThat(capture.get(KEY)).containsExactly(1);
             }
         }
+    }
+
+    private static Batch put(byte value) {
+        Batch batch = new Batch();
+        batch.put(KEY, new byte[] {value});
+        return batch;
     }
 }

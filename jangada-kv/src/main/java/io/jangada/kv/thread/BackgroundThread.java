@@ -1,4 +1,4 @@
-package io.jangada.kv;
+package io.jangada.kv.thread;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -6,10 +6,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** An executor with one daemon thread, which ends after ten idle seconds. */
-final class BackgroundThread implements Executor, AutoCloseable {
+public final class BackgroundThread implements Executor, AutoCloseable {
     private final ThreadPoolExecutor pool;
 
-    BackgroundThread(String name) {
+    public BackgroundThread(String name) {
         pool = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(16), task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
