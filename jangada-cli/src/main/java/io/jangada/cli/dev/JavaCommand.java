@@ -12,7 +12,7 @@ final class JavaCommand {
 
     /** Three nodes share one machine, so heaps are small, and the collector is the one with the lowest overhead. */
     private static final List<String> MEMORY = List.of(
-            "-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+            "-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=192m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
 
     private JavaCommand() {}
 

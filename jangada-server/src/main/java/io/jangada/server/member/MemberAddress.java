@@ -25,12 +25,15 @@ import java.util.stream.Collectors;
  * @param name the name; empty for a member that was added but not started yet
  * @param peerUrls the addresses for other members; there is at least one, and the first is used
  * @param clientUrls the addresses for clients; empty until the member has announced them
- * @param level the commands that the member understands: {@link #USERS}, or 0 for an older program version or a member
- *     that was not started yet
+ * @param level the formats that the member understands: {@link #PERIODS}, {@link #USERS}, or 0 for an older program
+ *     version or a member that was not started yet
  */
 public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level) {
     /** The level of members that understand users, roles and permissions. */
     public static final int USERS = 2;
+
+    /** The level of members that also read the files of a store with its history in periods. */
+    public static final int PERIODS = 3;
 
     private static final String NAME = "name";
     private static final String PEERS = "peers";

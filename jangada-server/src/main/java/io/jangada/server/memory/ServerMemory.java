@@ -1,5 +1,6 @@
 package io.jangada.server.memory;
 
+import io.jangada.kv.engine.RocksEngine;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -15,7 +16,8 @@ public record ServerMemory(
 
     /** Returns shares of the memory of this JVM. Half of the memory is left for other purposes. */
     public static ServerMemory ofThisMachine() {
-        return of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
+        long directBytes = PlatformDependent.maxDirectMemory();
+        return of(Runtime.getRuntime().maxMemory(), directBytes - RocksEngine.directMemoryBytes(directBytes));
     }
 
     /**

@@ -142,7 +142,7 @@ public final class JangadaServer implements AutoCloseable {
         new TokenUpkeep(backend.access().tokens(), backend.gateway(), port.timer()).begin();
         new RemovalWatch(node, identity.self(), events, port.timer()).begin();
         MemberAddress described =
-                new MemberAddress(config.name(), List.of(config.advertisePeerUrl()), clientUrls, MemberAddress.USERS);
+                new MemberAddress(config.name(), List.of(config.advertisePeerUrl()), clientUrls, MemberAddress.PERIODS);
         MemberAnnouncement description =
                 new MemberAnnouncement(clusterView, backend.membership(), port.timer(), described);
         AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
@@ -151,6 +151,7 @@ public final class JangadaServer implements AutoCloseable {
         announceServing(backend.gateway(), clusterView, port, () -> {
             events.serving();
             alarms.begin();
+            new FormatUpgrade(backend.store(), clusterView).begin(port.timer());
             divergence.begin();
             description.begin();
         });
