@@ -32,7 +32,10 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
     private static final int SMALL_BYTES = 300;
     private static final int LARGE_BYTES = 1 << 20;
     private static final int FILE_BYTES = 32 << 20;
-    private static final long DURATION_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    /** A rate needs more time than a median, because each pause of the disk changes it. */
+    private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Measures the limits with and without the file cache. */
     static List<MachineLimits> measure(Path parent) throws IOException, InterruptedException {
@@ -82,7 +85,7 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
         for (String name : disk.list()) {
             writers.add(() -> {
                 try (DiskFile file = direct ? disk.openForBlocks(name) : disk.open(name)) {
-                    repeat(latencies, count -> {
+                    repeat(latencies, bytes == LARGE_BYTES ? LONG_NANOS : SHORT_NANOS, count -> {
                         file.write(data.duplicate(), (count % (FILE_BYTES / bytes)) * bytes);
                         file.force(false);
                     });
@@ -106,7 +109,7 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
             byte[] message = new byte[SMALL_BYTES];
             DataInputStream echo = new DataInputStream(client.getInputStream());
             Latencies latencies = new Latencies();
-            repeat(latencies, count -> {
+            repeat(latencies, SHORT_NANOS, count -> {
                 client.getOutputStream().write(message);
                 echo.readFully(message);
             });
@@ -114,13 +117,13 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
         }
     }
 
-    private static void repeat(Latencies latencies, Operation operation) throws IOException {
+    private static void repeat(Latencies latencies, long nanos, Operation operation) throws IOException {
         long count = 0;
         do {
             long begin = System.nanoTime();
             operation.run(count++);
             latencies.ended(System.nanoTime() - begin, null);
-        } while (System.nanoTime() - latencies.beginNanos() < DURATION_NANOS);
+        } while (System.nanoTime() - latencies.beginNanos() < nanos);
     }
 
     private interface Operation {

@@ -69,7 +69,7 @@ public final class ScenarioBench extends ReportCommand {
             }
         }
         String method =
-                "Unless a table differs, a cluster has three nodes and a command 256 bytes. Clusters warm up for "
+                "Unless a table differs, a cluster has three nodes and a command 256 bytes. Three nodes warm up for "
                         + setup.warmUpSeconds() + " s. Failures, retries and new terms are the maximum of all rounds.";
         return new Report(
                 "Scenarios",

@@ -32,7 +32,8 @@ record ScenarioSetup(Path parent, int heapMebibytes, int warmUpSeconds, int seco
                 properties.stream().map(name -> "-D" + name + "=true").toArray(String[]::new);
         Path folder = BenchFolder.begin(parent);
         try (Cluster cluster = Cluster.start(Library.JANGADA.command(heapMebibytes, options), members, folder)) {
-            cluster.warmUp(warmUpSeconds);
+            // The compilers of all nodes share the cores.
+            cluster.warmUp(warmUpSeconds * members / Cluster.NODES);
             measurement.run(cluster);
             cluster.requireEqualNodes();
         } finally {
