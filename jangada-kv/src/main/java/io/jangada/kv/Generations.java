@@ -37,7 +37,7 @@ final class Generations {
 
     /** Returns an empty batch on top of the current view. */
     ApplyBatch openBatch(AuthState auth) {
-        format.update(current.views());
+        format.update(current);
         return new ApplyBatch(acquire(), current.views(), auth);
     }
 

@@ -4,10 +4,11 @@ import io.jangada.kv.mvcc.Views;
 
 /** Decides which program versions can read the files of a store. Results, hashes and backups do not depend on it. */
 public final class StoreFormat {
-    /** Shorter periods are rewritten less often, but a read at an old revision must search more of them. */
-    private static final long PERIOD_LENGTH = 1 << 17;
+    private static final long LEAST_PERIOD_LENGTH = 1_024;
 
-    private volatile long periodLength;
+    private volatile boolean periods;
+    private long fixedLength;
+    private long flushes = -1;
 
     StoreFormat() {}
 
@@ -19,17 +20,23 @@ public final class StoreFormat {
      * it after each start, when all members have a version with this method.
      */
     public void usePeriods() {
-        usePeriods(PERIOD_LENGTH);
+        periods = true;
     }
 
+    /** Uses periods of this length, whatever the engine does. For tests. */
     void usePeriods(long length) {
-        periodLength = length;
+        fixedLength = length;
     }
 
-    /** Changes the format if necessary. Call this between two batches. */
-    void update(Views views) {
-        if (periodLength > 0) {
-            views.usePeriods(periodLength);
+    /** Starts a period with each new file of the engine, so that files do not overlap. Call this between batches. */
+    void update(Generation generation) {
+        Views views = generation.views();
+        long now = generation.engine().flushes();
+        if (fixedLength > 0) {
+            views.startPeriod(fixedLength);
+        } else if (views.hasPeriods() ? now != flushes : periods) {
+            flushes = now;
+            views.startPeriod(LEAST_PERIOD_LENGTH);
         }
     }
 }

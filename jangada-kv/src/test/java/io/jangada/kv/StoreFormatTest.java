@@ -78,10 +78,33 @@ class StoreFormatTest {
         }
     }
 
+    @Test
+    void aPeriodStartsWithEachFileAndIsRemovedWithItsHistory() throws IOException {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
+            store.format().usePeriods();
+            for (int file = 1; file <= 3; file++) {
+                applyUpTo(store, file * 1_100L);
+                store.flush();
+            }
+            apply(store, new CompactRequest(2_300, true));
+            store.physicalCompaction(2_300).join();
+            applyUpTo(store, 4_401);
+            store.flush();
+            applyUpTo(store, 4_402);
+        }
+        long[] starts = new long[3];
+        assertThat(record(3).asLongBuffer().get(starts).remaining()).isZero();
+        assertThat(starts).containsExactly(2_202, 3_302, 4_402);
+    }
+
     private int formatVersion() throws IOException {
+        return record(0).getInt(4);
+    }
+
+    private ByteBuffer record(int key) throws IOException {
         try (Engine engine = RocksEngine.open(folder);
                 Snapshot state = engine.snapshot()) {
-            return ByteBuffer.wrap(requireNonNull(state.get(new byte[1]))).getInt(4);
+            return ByteBuffer.wrap(requireNonNull(state.get(new byte[] {(byte) key})));
         }
     }
 

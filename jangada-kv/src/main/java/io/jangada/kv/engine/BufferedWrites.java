@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class BufferedWrites implements AutoCloseable {
     /** Guards {@code layers}. Writers hold the lock of this object instead, also while they wait for the disk. */
     private final Object layersLock = new Object();
 
+    private final AtomicLong flushes = new AtomicLong();
     private Layers layers;
     private @Nullable WriteBuffer filling;
 
@@ -76,6 +78,7 @@ final class BufferedWrites implements AutoCloseable {
         WriteBuffer buffer = filling;
         if (buffer != null) {
             filling = null;
+            flushes.incrementAndGet();
             lastTask = lastTask.thenRunAsync(() -> add(buffer), thread);
         }
     }
@@ -107,6 +110,7 @@ final class BufferedWrites implements AutoCloseable {
      * after the action.
      */
     synchronized CompletableFuture<?> flushAndRun(Runnable action) {
+        flushes.incrementAndGet();
         seal();
         lastTask = lastTask.thenRunAsync(
                 () -> {
@@ -115,6 +119,10 @@ final class BufferedWrites implements AutoCloseable {
                 },
                 thread);
         return lastTask;
+    }
+
+    long flushes() {
+        return flushes.get();
     }
 
     void flush() {

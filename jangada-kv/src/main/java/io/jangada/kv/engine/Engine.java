@@ -34,6 +34,11 @@ public interface Engine extends AutoCloseable {
     /** Makes everything written so far durable. */
     void flush();
 
+    /** Returns a number that grows whenever later batches go to other files than earlier ones. */
+    default long flushes() {
+        return 0;
+    }
+
     /**
      * Tells the engine that most data from {@code from} to {@code to} was deleted, so that it can free the disk space.
      * This can take long.
@@ -57,6 +62,15 @@ public interface Engine extends AutoCloseable {
      * @return whether the disk had enough space for that
      */
     default boolean prepareReclaim() {
+        return true;
+    }
+
+    /**
+     * Frees the disk space of deleted data that {@link #tryReclaim} had to keep for snapshots.
+     *
+     * @return whether no such data is left; if not, call this again later
+     */
+    default boolean finishReclaim() {
         return true;
     }
 

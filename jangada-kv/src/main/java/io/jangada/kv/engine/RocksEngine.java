@@ -88,6 +88,11 @@ public final class RocksEngine implements Engine {
     }
 
     @Override
+    public long flushes() {
+        return writes.flushes();
+    }
+
+    @Override
     public void reclaim(byte[] from, byte[] to) {
         tryReclaim(from, to);
     }
@@ -105,6 +110,15 @@ public final class RocksEngine implements Engine {
     public boolean tryReclaim(byte[] from, byte[] to) {
         try {
             return prepareReclaim() && reclaim.run(database.db(), from, to);
+        } catch (RocksDBException e) {
+            throw database.failed("compact", e);
+        }
+    }
+
+    @Override
+    public boolean finishReclaim() {
+        try {
+            return reclaim.removeDeletions(database.db());
         } catch (RocksDBException e) {
             throw database.failed("compact", e);
         }

@@ -1,12 +1,17 @@
 package io.jangada.kv.engine;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
 /**
@@ -48,7 +53,7 @@ final class RocksReclaim {
         long before = Long.MAX_VALUE;
         long size = sizeOf(db);
         while (!ended && size < before && usableBytes() >= LEAST_FREE_BYTES) {
-            if (attempt(db, from, to)) {
+            if (attempt(db, from, to, BottommostLevelCompaction.kSkip)) {
                 return true;
             }
             before = size;
@@ -57,13 +62,53 @@ final class RocksReclaim {
         return false;
     }
 
+    /**
+     * Rewrites the tables of the last level that contain deletions, unless a snapshot still needs the deleted data.
+     *
+     * @return whether all such tables were rewritten
+     */
+    boolean removeDeletions(RocksDB db) throws RocksDBException {
+        long oldestSnapshot = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+        int lastLevel = db.numberLevels() - 1;
+        boolean all = true;
+        for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
+            if (table.level() == lastLevel && hasDeletions(table)) {
+                all &= table.largestSeqno() <= oldestSnapshot
+                        && hasSpaceFor(table.size())
+                        && attempt(
+                                db, table.smallestKey(), table.largestKey(), BottommostLevelCompaction.kForceOptimized);
+            }
+        }
+        return all;
+    }
+
+    /** RocksDB loads the numbers of only some tables. A table without sequence numbers has no deletions. */
+    private static boolean hasDeletions(LiveFileMetaData table) throws RocksDBException {
+        if (table.numEntries() > 0 || table.largestSeqno() == 0) {
+            return table.numDeletions() > 0;
+        }
+        try (Options few = new Options();
+                SstFileReader reader = new SstFileReader(few)) {
+            reader.open(table.path() + table.fileName());
+            return reader.getTableProperties().getNumDeletions() > 0;
+        } catch (RocksDBException e) {
+            if (Files.exists(Path.of(table.path() + table.fileName()))) {
+                throw e;
+            }
+            return false; // RocksDB has replaced the table meanwhile.
+        }
+    }
+
     private static long sizeOf(RocksDB db) throws RocksDBException {
         return db.getLongProperty("rocksdb.total-sst-files-size");
     }
 
-    private boolean attempt(RocksDB db, byte[] from, byte[] to) throws RocksDBException {
+    private boolean attempt(RocksDB db, byte[] from, byte[] to, BottommostLevelCompaction lastLevel)
+            throws RocksDBException {
         // RocksDB detects a later change of this option only if it was set before the start.
-        try (CompactRangeOptions options = new CompactRangeOptions().setCanceled(false)) {
+        try (CompactRangeOptions options = new CompactRangeOptions()
+                .setBottommostLevelCompaction(lastLevel)
+                .setCanceled(false)) {
             setRunning(options);
             Thread watch = new Thread(this::watch, "jangada-kv-space");
             watch.setDaemon(true);

@@ -1,10 +1,13 @@
 package io.jangada.kv.engine;
 
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionPriority;
 import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -35,7 +38,7 @@ final class RocksTuning implements AutoCloseable {
      */
     private static final long STEP_BYTES = 64L << 20;
 
-    /** The number of new tables from which on they are merged. A full write buffer adds about three. */
+    /** The number of new tables from which on they are merged. A full write buffer adds about two. */
     private static final int NEW_TABLES = 16;
 
     /** LZ4 skips data without repetitions faster at a negative level. */
@@ -63,7 +66,7 @@ final class RocksTuning implements AutoCloseable {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setFilterPolicy(filter);
-        options = new Options()
+        options = withoutRewriteOfLastLevel()
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(TABLE_BYTES)
@@ -88,6 +91,19 @@ final class RocksTuning implements AutoCloseable {
                 .setMaxLogFileSize(LOG_FILE_BYTES)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0);
+    }
+
+    /**
+     * RocksDB would rewrite each table that is added to its last level, only to remove its sequence numbers.
+     * {@link RocksReclaim} rewrites those with deleted data. The option has no setter.
+     */
+    private static Options withoutRewriteOfLastLevel() {
+        Properties never = new Properties();
+        never.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
+        try (DBOptions database = new DBOptions();
+                ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(never)) {
+            return new Options(database, family);
+        }
     }
 
     Options options() {

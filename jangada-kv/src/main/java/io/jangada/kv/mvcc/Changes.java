@@ -44,7 +44,7 @@ final class Changes {
         long create = old == null ? revision : Version.create(old);
         long version = old == null ? 1 : Version.version(old) + 1;
         if (old != null) {
-            overlay.put(overlay.history().recordKey(request.key(), revision, count), old);
+            overlay.append(overlay.history().recordKey(request.key(), revision, count), old);
         }
         overlay.put(recordKey, Version.encode(new KeyValue(request.key(), create, revision, version, value, lease)));
         LeaseTable.move(overlay, request.key(), old == null ? 0 : Version.lease(old), lease);
@@ -83,14 +83,14 @@ final class Changes {
     }
 
     private void delete(Bytes key, byte[] old) {
-        overlay.put(overlay.history().recordKey(key, before + 1, count), old);
+        overlay.append(overlay.history().recordKey(key, before + 1, count), old);
         overlay.delete(RecordKeys.current(key));
         LeaseTable.move(overlay, key, Version.lease(old), 0);
         record(new Event(true, true, key));
     }
 
     private void record(Event event) {
-        overlay.put(RecordKeys.event(before + 1, count), event.encode());
+        overlay.append(RecordKeys.event(before + 1, count), event.encode());
         count = Math.addExact(count, 1);
         overlay.writeIfLarge();
     }

@@ -22,7 +22,6 @@ public final class EventReader implements AutoCloseable {
     private final Predicate<Bytes> wanted;
     private final boolean previous;
     private final HistoryLayout history;
-    private final long lastRevision;
     private final Cursor events;
     private boolean ahead;
 
@@ -37,7 +36,6 @@ public final class EventReader implements AutoCloseable {
         this.wanted = wanted;
         this.previous = previous;
         this.history = HistoryLayout.of(keyspace);
-        this.lastRevision = Meta.of(keyspace).revision();
         this.events = keyspace.scan(RecordKeys.event(fromRevision, 0), RecordKeys.eventEnd());
         this.ahead = events.next();
     }
@@ -105,9 +103,9 @@ public final class EventReader implements AutoCloseable {
         if (isCurrent && only) {
             return current;
         }
-        // The next change is at the latest the one that has put the current version.
-        long last = current == null ? lastRevision : Version.mod(current);
-        byte[] replaced = history.firstReplaced(keyspace, key, revision, sub + 1, last);
+        // If the current version has this revision, later periods have no change of the key.
+        byte[] replaced =
+                history.firstReplaced(keyspace, key, revision, sub + 1, isCurrent ? revision : Long.MAX_VALUE);
         return replaced == null && isCurrent ? current : replaced;
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.kv.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.Keyspace;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A command can change more data than fits into memory. {@link #writeIfLarge} therefore writes the changes of keys
  * early. Until the batch is complete, readers do not see them, and {@link PartialChanges} can revert them.
  */
-final class Overlay implements Keyspace, AutoCloseable {
+final class Overlay implements Keyspace, HistoryLayout.Holder, AutoCloseable {
     /** Marks a deleted entry; compared by identity. */
     private static final byte[] DELETED = new byte[0];
 
@@ -32,6 +34,10 @@ final class Overlay implements Keyspace, AutoCloseable {
 
     private Keyspace base;
     private NavigableMap<byte[], byte[]> changes = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** Replaced versions and events that are newer than {@code changes}. Commands seldom read them. */
+    private Batch unsorted = new Batch();
+
     private long bytes;
 
     /** Creates an overlay without changes. The views write the changes of large commands. */
@@ -40,7 +46,8 @@ final class Overlay implements Keyspace, AutoCloseable {
         this.views = views;
     }
 
-    HistoryLayout history() {
+    @Override
+    public HistoryLayout history() {
         return views.history();
     }
 
@@ -48,11 +55,35 @@ final class Overlay implements Keyspace, AutoCloseable {
         set(key, value);
     }
 
+    /** Adds a replaced version or an event. */
+    void append(byte[] key, byte[] value) {
+        unsorted.put(key, value);
+        bytes += key.length + value.length + OVERHEAD_BYTES;
+    }
+
+    /** Prepares an access to the records from one key to another. */
+    private void sortIfNeeded(byte[] from, byte[] to) {
+        if (unsorted.size() > 0 && RecordKeys.touchesHistory(from, to)) {
+            for (int i = 0; i < unsorted.size(); i++) {
+                changes.put(unsorted.keyAt(i), requireNonNull(unsorted.valueAt(i)));
+            }
+            unsorted = new Batch();
+        }
+    }
+
+    private void moveUnsortedTo(Batch batch) {
+        for (int i = 0; i < unsorted.size(); i++) {
+            batch.put(unsorted.keyAt(i), requireNonNull(unsorted.valueAt(i)));
+        }
+        unsorted = new Batch();
+    }
+
     void delete(byte[] key) {
         set(key, DELETED);
     }
 
     private void set(byte[] key, byte[] value) {
+        sortIfNeeded(key, key);
         byte[] before = changes.put(key, value);
         bytes += before == null ? key.length + value.length + OVERHEAD_BYTES : value.length - before.length;
     }
@@ -74,6 +105,7 @@ final class Overlay implements Keyspace, AutoCloseable {
                 rest.put(key, value);
             }
         });
+        moveUnsortedTo(part);
         part.put(RecordKeys.FORMAT, Meta.encodePartialFormat(Meta.formatOf(this), history()));
         Snapshot state = views.writePart(part);
         states.add(state);
@@ -84,6 +116,7 @@ final class Overlay implements Keyspace, AutoCloseable {
 
     /**
      * Returns the changes that have not been written. If others were written early, they become complete with these.
+     * Call it once.
      */
     Batch toBatch() {
         if (!states.isEmpty()) {
@@ -91,6 +124,7 @@ final class Overlay implements Keyspace, AutoCloseable {
         }
         Batch batch = new Batch();
         changes.forEach((key, value) -> add(key, value, batch));
+        moveUnsortedTo(batch);
         return batch;
     }
 
@@ -110,6 +144,7 @@ final class Overlay implements Keyspace, AutoCloseable {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
+        sortIfNeeded(key, key);
         byte[] changed = changes.get(key);
         if (changed != null) {
             return changed == DELETED ? null : changed;
@@ -123,6 +158,7 @@ final class Overlay implements Keyspace, AutoCloseable {
         if (Arrays.compareUnsigned(from, to) >= 0) {
             return below;
         }
+        sortIfNeeded(from, to);
         NavigableMap<byte[], byte[]> part = changes.subMap(from, true, to, false);
         return part.isEmpty() ? below : new Merged(below, part);
     }

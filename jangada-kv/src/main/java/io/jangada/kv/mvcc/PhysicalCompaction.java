@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PhysicalCompaction {
     private static final int EVENTS_PER_STEP = 1_000;
     private static final long MINUTES_TO_RETRY = 1;
+    private static final long SECONDS_TO_FINISH = 1;
 
     private final Engine engine;
     private final Views views;
@@ -38,6 +39,8 @@ public final class PhysicalCompaction {
     private boolean scheduled;
     private boolean running;
     private boolean stopped;
+    private boolean finishPlanned;
+    private boolean finishDue;
     private @Nullable Throwable failure;
 
     public PhysicalCompaction(Engine engine, Views views, Executor executor, DiskPressure pressure) {
@@ -173,8 +176,9 @@ public final class PhysicalCompaction {
     private boolean removeOnce() {
         long before;
         boolean onlyReclaim;
+        finishReclaim();
         synchronized (this) {
-            if (stopped || (done >= target && reclaimRequests.isEmpty())) {
+            if (stopped || (done >= target && reclaimRequests.isEmpty() && !finishDue)) {
                 scheduled = false;
                 running = false;
                 notifyAll();
@@ -185,7 +189,7 @@ public final class PhysicalCompaction {
         }
         if (onlyReclaim) {
             List<CompletableFuture<Boolean>> requests = takeReclaimRequests();
-            boolean reclaimed = reclaim.everything();
+            boolean reclaimed = requests.isEmpty() || reclaim.everything();
             retryUnless(reclaimed);
             requests.forEach(request -> request.complete(reclaimed));
             return true;
@@ -245,6 +249,7 @@ public final class PhysicalCompaction {
     }
 
     private void freeSpace(long removed, long revision) {
+        views.removedBefore(revision);
         if (removed > 0) {
             views.refresh();
         }
@@ -256,6 +261,30 @@ public final class PhysicalCompaction {
             CompletableFuture.delayedExecutor(MINUTES_TO_RETRY, TimeUnit.MINUTES)
                     .execute(this::repeatReclaim);
         }
+    }
+
+    /** Frees the space that was kept for readers if that is due, and plans the next attempt. */
+    private void finishReclaim() {
+        if (takeFinishDue()) {
+            finishPlanned = false;
+            reclaim.finish();
+        }
+        if (reclaim.isUnfinished() && !finishPlanned) {
+            finishPlanned = true;
+            CompletableFuture.delayedExecutor(SECONDS_TO_FINISH, TimeUnit.SECONDS)
+                    .execute(() -> {
+                        synchronized (this) {
+                            finishDue = true;
+                        }
+                        schedule();
+                    });
+        }
+    }
+
+    private synchronized boolean takeFinishDue() {
+        boolean due = finishDue;
+        finishDue = false;
+        return due;
     }
 
     private void repeatReclaim() {

@@ -75,6 +75,11 @@ final class RecordKeys {
         };
     }
 
+    /** Returns whether replaced versions or events can be between these record keys, both inclusive. */
+    static boolean touchesHistory(byte[] from, byte[] to) {
+        return from[0] <= EVENT && to[0] >= HISTORY;
+    }
+
     /** Returns whether this record is the current version of a key. */
     static boolean isCurrent(byte[] recordKey) {
         return recordKey[0] == CURRENT;

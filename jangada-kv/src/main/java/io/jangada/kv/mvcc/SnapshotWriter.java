@@ -54,7 +54,7 @@ public final class SnapshotWriter {
                 record(current.key(), current.value());
             }
         }
-        try (Cursor history = HistoryLayout.scanAll(view)) {
+        try (Cursor history = view.history().scan(view, RecordKeys.historyBegin(), RecordKeys.historyEnd(), oldest)) {
             while (history.next()) {
                 byte[] key = history.key();
                 byte[] version = history.value();

@@ -21,6 +21,7 @@ final class SpaceReclaim {
     private final DiskPressure pressure;
     private long pendingChanges;
     private boolean failureLogged;
+    private boolean keptForReaders;
 
     SpaceReclaim(Engine engine, Views views, DiskPressure pressure) {
         this.engine = engine;
@@ -49,6 +50,28 @@ final class SpaceReclaim {
         return attempt(() -> engine.tryReclaim(RecordKeys.currentBegin(), RecordKeys.eventEnd()));
     }
 
+    /** Returns whether deleted data was kept for readers. If so, call {@link #finish} later. */
+    boolean isUnfinished() {
+        return keptForReaders;
+    }
+
+    /** Frees the space of the data whose readers have ended. */
+    void finish() {
+        keptForReaders = false;
+        views.refresh();
+        try {
+            keptForReaders = !engine.finishReclaim();
+            if (!keptForReaders) {
+                pressure.reclaimed();
+            }
+        } catch (EngineException e) {
+            LOG.warn(
+                    "cannot free the disk space of deleted data in {}; the next compaction tries again",
+                    engine.place(),
+                    e);
+        }
+    }
+
     private interface Attempt {
         boolean succeeds();
     }
@@ -59,6 +82,7 @@ final class SpaceReclaim {
             boolean prepared = engine.prepareReclaim();
             views.refresh();
             done = prepared && attempt.succeeds();
+            keptForReaders = done && !engine.finishReclaim();
         } catch (EngineException e) {
             LOG.warn(
                     "cannot free the disk space of deleted data in {}; the store tries again later", engine.place(), e);

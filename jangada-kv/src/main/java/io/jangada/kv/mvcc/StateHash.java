@@ -28,7 +28,7 @@ public final class StateHash {
         hash.hasher.add(meta.compactRevision());
         long oldest = meta.compactRevision();
         hash.addAll(view.scan(RecordKeys.currentBegin(), RecordKeys.currentEnd()));
-        try (Cursor history = HistoryLayout.scanAll(view)) {
+        try (Cursor history = view.history().scan(view, RecordKeys.historyBegin(), RecordKeys.historyEnd(), oldest)) {
             while (history.next()) {
                 byte[] key = history.key();
                 byte[] version = history.value();

@@ -34,18 +34,18 @@ interface Versions extends AutoCloseable {
             return current(keyspace, range);
         }
         return range.single()
-                ? new SingleVersion(range.start(), at(keyspace, range.start(), revision, currentRevision))
-                : new VersionsAt(keyspace, range, revision, currentRevision);
+                ? new SingleVersion(range.start(), at(keyspace, range.start(), revision))
+                : new VersionsAt(keyspace, range, revision);
     }
 
-    private static byte @Nullable [] at(Keyspace keyspace, Bytes key, long revision, long currentRevision) {
+    private static byte @Nullable [] at(Keyspace keyspace, Bytes key, long revision) {
         byte[] current = keyspace.get(RecordKeys.current(key));
         if (current != null && Version.mod(current) <= revision) {
             return current;
         }
         // This is the version that the first change after the revision replaced. It can be newer than the revision
         // itself.
-        byte[] replaced = HistoryLayout.of(keyspace).firstReplaced(keyspace, key, revision + 1, 0, currentRevision);
+        byte[] replaced = HistoryLayout.of(keyspace).firstReplaced(keyspace, key, revision + 1, 0, Long.MAX_VALUE);
         return replaced != null && Version.mod(replaced) <= revision ? replaced : null;
     }
 

@@ -21,10 +21,9 @@ final class VersionsAt implements Versions {
     private @Nullable Bytes key;
     private byte @Nullable [] version;
 
-    VersionsAt(Keyspace keyspace, KeyRange range, long revision, long currentRevision) {
+    VersionsAt(Keyspace keyspace, KeyRange range, long revision) {
         this.revision = revision;
-        this.history = HistoryLayout.of(keyspace)
-                .scan(keyspace, range.historyFrom(), range.historyTo(), revision + 1, currentRevision);
+        this.history = HistoryLayout.of(keyspace).scan(keyspace, range.historyFrom(), range.historyTo(), revision + 1);
         this.current = keyspace.scan(range.currentFrom(), range.currentTo());
         advanceCurrent();
         advanceHistory();

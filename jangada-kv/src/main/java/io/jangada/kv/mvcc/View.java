@@ -9,22 +9,29 @@ import org.jspecify.annotations.Nullable;
  * An immutable view of the store after some batch, with its log position and revisions. It is reference-counted: close
  * it exactly once for each time it was acquired.
  */
-public final class View implements Snapshot {
+public final class View implements Snapshot, HistoryLayout.Holder {
     private final Snapshot snapshot;
     private final Meta meta;
+    private final HistoryLayout history;
     private final NewestVersions newest;
     private final Runnable whenFree;
     private final AtomicInteger holders = new AtomicInteger(1);
 
-    View(Snapshot snapshot, Meta meta, NewestVersions newest, Runnable whenFree) {
+    View(Snapshot snapshot, Meta meta, HistoryLayout history, NewestVersions newest, Runnable whenFree) {
         this.snapshot = snapshot;
         this.meta = meta;
+        this.history = history;
         this.newest = newest;
         this.whenFree = whenFree;
     }
 
     public Meta meta() {
         return meta;
+    }
+
+    @Override
+    public HistoryLayout history() {
+        return history;
     }
 
     @Override

@@ -14,6 +14,7 @@ public final class Views {
     private final Engine engine;
     private final NewestVersions newest;
     private volatile HistoryLayout history;
+    private volatile long oldestRevision;
     /** Guards {@code open}, and changes of {@code current} together with the write that they belong to. */
     private final Object lock = new Object();
 
@@ -72,17 +73,27 @@ public final class Views {
         }
     }
 
-    /** Stores the history of all later revisions in periods, unless it has periods. Call this between two batches. */
-    public void usePeriods(long periodLength) {
-        if (!history.hasPeriods()) {
-            try (View view = acquireOpen()) {
-                history = new HistoryLayout(view.meta().revision() + 1, periodLength);
+    public boolean hasPeriods() {
+        return history.hasPeriods();
+    }
+
+    /** Starts a period of the history, unless the last one is too short. Call this between two batches. */
+    public void startPeriod(long leastLength) {
+        try (View view = acquireOpen()) {
+            long start = view.meta().revision() + 1;
+            if (history.canStartAt(start, leastLength)) {
+                history = history.withPeriod(start, oldestRevision);
                 Batch batch = new Batch();
                 batch.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.formatOf(view), history));
                 batch.put(RecordKeys.HISTORY_LAYOUT, history.encode());
                 write(batch, view.meta());
             }
         }
+    }
+
+    /** Records that all changes before this revision were removed from the engine. */
+    void removedBefore(long revision) {
+        oldestRevision = revision;
     }
 
     HistoryLayout history() {
@@ -143,7 +154,7 @@ public final class Views {
     }
 
     private View newView(Meta meta) {
-        View view = new View(engine.snapshot(), meta, newest, this::closedOne);
+        View view = new View(engine.snapshot(), meta, history, newest, this::closedOne);
         open++;
         return view;
     }
