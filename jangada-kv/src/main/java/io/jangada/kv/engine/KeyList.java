@@ -60,6 +60,22 @@ final class KeyList {
         return Arrays.copyOfRange(bytes, starts[entry], starts[entry + 1]);
     }
 
+    /** Returns the length of the common prefix of two keys. */
+    int sharedBytes(int entry, int other) {
+        int shared = Arrays.mismatch(bytes, starts[entry], starts[entry + 1], bytes, starts[other], starts[other + 1]);
+        return shared >= 0 ? shared : starts[entry + 1] - starts[entry];
+    }
+
+    /** Returns eight bytes of a key, big-endian, with zeros after its end. */
+    long longAt(int entry, int offset) {
+        long number = 0;
+        int from = starts[entry] + offset;
+        for (int at = from; at < from + Long.BYTES; at++) {
+            number = number << 8 | (at < starts[entry + 1] ? bytes[at] & 0xFF : 0);
+        }
+        return number;
+    }
+
     int hash(int entry) {
         return SeededHash.of(bytes, starts[entry], starts[entry + 1]);
     }

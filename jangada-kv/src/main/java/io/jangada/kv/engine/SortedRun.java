@@ -18,40 +18,16 @@ final class SortedRun {
         for (int i = 0; i < entries.length; i++) {
             entries[i] = first + i;
         }
-        // The JDK cannot sort integers with a comparator.
-        SortedRun run = new SortedRun(keys.prefix(), entries);
-        int[] scratch = new int[entries.length];
-        for (int width = 1; width < entries.length; width *= 2) {
-            for (int middle = width; middle < entries.length; middle += 2 * width) {
-                run.merge(middle - width, middle, Math.min(middle + width, entries.length), scratch);
-            }
-        }
-        return run;
+        new EntrySort(keys, entries).sort();
+        return new SortedRun(keys.prefix(), entries);
     }
 
     /** Returns one run with the entries of this one and of the one that follows it. */
     SortedRun followedBy(SortedRun next) {
         int[] both = Arrays.copyOf(entries, size() + next.size());
         System.arraycopy(next.entries, 0, both, size(), next.size());
-        SortedRun run = new SortedRun(next.keys, both);
-        run.merge(0, size(), both.length, new int[size()]);
-        return run;
-    }
-
-    /** Merges two adjacent sorted parts. Equal keys keep their order. */
-    private void merge(int from, int middle, int to, int[] left) {
-        if (keys.compare(entries[middle - 1], entries[middle]) <= 0) {
-            return;
-        }
-        int length = middle - from;
-        System.arraycopy(entries, from, left, 0, length);
-        int taken = 0;
-        int right = middle;
-        int target = from;
-        while (taken < length && right < to) {
-            entries[target++] = keys.compare(left[taken], entries[right]) <= 0 ? left[taken++] : entries[right++];
-        }
-        System.arraycopy(left, taken, entries, target, length - taken);
+        new EntrySort(next.keys, both).merge(0, size(), both.length);
+        return new SortedRun(next.keys, both);
     }
 
     int size() {
