@@ -43,7 +43,7 @@ final class CommandAdmission {
                 || bytes >= limits.maxUncommittedBytes()
                 || unapplied > config.maxUnappliedEntries();
         boolean busy = commands + unapplied >= COMMANDS_IN_OVERLOAD
-                || bytes + executor.applier().entryBytes() >= limits.maxInflightBytes();
+                || bytes + executor.applier().entryBytes() >= limits.maxInflightBytes() / 4;
         if (!full && !busy) {
             return false;
         }

@@ -58,9 +58,9 @@ class CommandAdmissionTest {
     @Test
     void theLimitForBytesIsLowerDuringAnOverload() throws Exception {
         overloadAndDrain();
-        assertThat(accepted(mebibyte, LONG)).isEqualTo(16);
+        assertThat(accepted(mebibyte, LONG)).isEqualTo(4);
         nowNanos.addAndGet(CommandAdmission.OVERLOAD_NANOS);
-        assertThat(accepted(mebibyte, LONG)).isEqualTo(64 - 16);
+        assertThat(accepted(mebibyte, LONG)).isEqualTo(64 - 4);
     }
 
     @Test
