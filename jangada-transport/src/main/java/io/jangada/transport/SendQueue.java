@@ -34,15 +34,13 @@ final class SendQueue {
     private final Channel channel;
     private final TransportContext context;
     private final long maxBytes;
-    private final long stallTimeoutNanos;
     private final Queue<OutgoingFrame> queue = new MpscUnboundedAtomicArrayQueue<>(1_024);
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private final WriteWatch watch = new WriteWatch();
     private final List<OutgoingFrame> batch = new ArrayList<>();
-    private final NoticeDelay notices = new NoticeDelay(System.nanoTime());
-    private boolean timerPending;
+    private final NoticeTimer notices = new NoticeTimer();
     private boolean draining;
     private boolean closed;
     private boolean stallWatched;
@@ -55,7 +53,6 @@ final class SendQueue {
         this.channel = channel;
         this.context = context;
         this.maxBytes = maxBytes;
-        this.stallTimeoutNanos = context.config().timing().deadPeerTimeoutNanos();
     }
 
     /** Queues the message, or drops and counts it. Thread-safe; never blocks. */
@@ -68,24 +65,30 @@ final class SendQueue {
             return;
         }
         queue.add(frame);
-        if (channel.eventLoop().inEventLoop() && notices.mayWait(frame.message(), System.nanoTime())) {
-            wakeUpLater();
-        } else {
+        if (!channel.eventLoop().inEventLoop() || !notices.delays(frame)) {
             wakeUp();
         }
     }
 
-    private void wakeUpLater() {
-        if (!timerPending) {
-            timerPending = true;
-            var unused = channel.eventLoop().schedule(this::timerExpired, NoticeDelay.MAX_NANOS, TimeUnit.NANOSECONDS);
-        }
-    }
+    /** Sends a delayed commit notice if no other message follows. Only for the thread of the connection. */
+    private final class NoticeTimer {
+        private final NoticeDelay delay = new NoticeDelay(System.nanoTime());
+        private boolean pending;
 
-    private void timerExpired() {
-        timerPending = false;
-        if (!queue.isEmpty()) {
-            wakeUp();
+        boolean delays(OutgoingFrame frame) {
+            boolean waits = delay.mayWait(frame.message(), System.nanoTime());
+            if (waits && !pending) {
+                pending = true;
+                var unused = channel.eventLoop().schedule(this::expired, NoticeDelay.MAX_NANOS, TimeUnit.NANOSECONDS);
+            }
+            return waits;
+        }
+
+        private void expired() {
+            pending = false;
+            if (!queue.isEmpty()) {
+                wakeUp();
+            }
         }
     }
 
@@ -206,6 +209,7 @@ final class SendQueue {
             return;
         }
         stallWatched = true;
+        long stallTimeoutNanos = context.config().timing().deadPeerTimeoutNanos();
         long before = progress;
         long unsentBefore = channel.bytesBeforeWritable();
         var unused = channel.eventLoop()
