@@ -1,6 +1,11 @@
 package io.jangada.kv.engine;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
@@ -44,6 +49,9 @@ final class RocksTuning implements AutoCloseable {
     /** LZ4 skips data without repetitions faster at a negative level. */
     private static final int COMPRESSION_LEVEL = -8;
 
+    private static final int LEAST_OPEN_TABLES = 256;
+    private static final int MOST_OPEN_TABLES = 4_096;
+    private static final Pattern FILE_HANDLES = Pattern.compile("Max open files +(\\d{1,9})");
     private static final long LOG_FILE_BYTES = 1L << 20;
 
     private final LRUCache cache = new LRUCache(CACHE_BYTES, CACHE_SHARD_BITS, false, INDEX_SHARE);
@@ -82,7 +90,7 @@ final class RocksTuning implements AutoCloseable {
                 .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setCompressionOptions(compression)
-                .setMaxOpenFiles(256)
+                .setMaxOpenFiles(openTables())
                 .setMaxBackgroundJobs(2)
                 // A failed write must stop the node, so RocksDB may not retry it.
                 .setMaxBgErrorResumeCount(0)
@@ -103,6 +111,17 @@ final class RocksTuning implements AutoCloseable {
         try (DBOptions database = new DBOptions();
                 ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(never)) {
             return new Options(database, family);
+        }
+    }
+
+    /** Opening a table takes much longer than a read, so tables stay open up to a quarter of the file handles. */
+    private static int openTables() {
+        try {
+            Matcher limit = FILE_HANDLES.matcher(Files.readString(Path.of("/proc/self/limits")));
+            int quarter = limit.find() ? Integer.parseInt(limit.group(1)) / 4 : 0;
+            return Math.max(LEAST_OPEN_TABLES, Math.min(quarter, MOST_OPEN_TABLES));
+        } catch (IOException e) {
+            return LEAST_OPEN_TABLES; // Not Linux.
         }
     }
 
