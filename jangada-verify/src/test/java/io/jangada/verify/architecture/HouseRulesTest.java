@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.EnumSet;
 import java.util.Set;
@@ -39,6 +40,26 @@ final class HouseRulesTest {
     @MethodSource("rules")
     void allModulesFollowTheRule(ArchRule rule) {
         rule.check(HOUSE);
+    }
+
+    /** Some records have their own method to start faster. It must not miss a component that is added later. */
+    @Test
+    void theEqualsMethodOfARecordComparesAllComponents() {
+        int checked = 0;
+        for (JavaClass type : HOUSE) {
+            if (type.isRecord()) {
+                Set<String> compared = type.getMethod("equals", Object.class).getFieldAccesses().stream()
+                        .map(access -> access.getTarget().getName())
+                        .collect(Collectors.toSet());
+                if (!compared.isEmpty()) {
+                    assertThat(type.getFields())
+                            .filteredOn(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+                            .allMatch(field -> compared.contains(field.getName()));
+                    checked++;
+                }
+            }
+        }
+        assertThat(checked).isPositive();
     }
 
     /** A rule that sees no classes always passes, so this test requires classes of every module. */
