@@ -3,6 +3,7 @@ package io.jangada.kv;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import io.jangada.kv.engine.Engine;
+import io.jangada.kv.mvcc.Meta;
 import io.jangada.kv.mvcc.SnapshotWriter;
 import io.jangada.kv.mvcc.View;
 import java.io.IOException;
@@ -12,13 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of a store at one applied index. The engine keeps this state until the object is closed. */
 final class StoreSnapshot implements StateSnapshot {
-    private final View view;
+    private final Meta meta;
     private final Engine engine;
     private final Engine.@Nullable Capture capture;
+
+    /** Null after the files have replaced it. */
+    private @Nullable View view;
 
     /** Call this on the applying thread, after everything that the view shows was written to the engine. */
     StoreSnapshot(View view, Engine engine) {
         this.view = view;
+        this.meta = view.meta();
         this.engine = engine;
         this.capture = engine.capture().orElse(null);
     }
@@ -34,7 +39,12 @@ final class StoreSnapshot implements StateSnapshot {
             return List.of();
         }
         List<StateFile> files = captured.files();
-        return view.meta().matches(captured) ? files : List.of();
+        if (!meta.matches(captured)) {
+            return List.of();
+        }
+        // Storing the files takes long. Meanwhile, the view would keep write buffers and the space of deleted data.
+        closeView();
+        return files;
     }
 
     /**
@@ -43,16 +53,29 @@ final class StoreSnapshot implements StateSnapshot {
      */
     @Override
     public void writeTo(OutputStream out) throws IOException {
+        View state = view;
+        if (state == null) {
+            throw new IllegalStateException("this snapshot is closed or has returned its files, so it has no stream");
+        }
         engine.flush();
-        SnapshotWriter.write(view, out);
+        SnapshotWriter.write(state, out);
     }
 
     @Override
     public void close() {
-        try (view) {
+        try {
             if (capture != null) {
                 capture.close();
             }
+        } finally {
+            closeView();
+        }
+    }
+
+    private void closeView() {
+        if (view != null) {
+            view.close();
+            view = null;
         }
     }
 }

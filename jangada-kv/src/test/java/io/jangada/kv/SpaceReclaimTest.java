@@ -7,9 +7,12 @@ import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.PutRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +42,31 @@ class SpaceReclaimTest {
                 store.whenSpaceIsReclaimed(() -> freed.complete(store.sizeBytes()));
             }
             assertThat(freed.join()).isLessThan(2L * VALUE_BYTES);
+        }
+    }
+
+    /** Snapshots link the old tables, so each needless copy takes space on a disk that is nearly full. */
+    @Test
+    void tablesWithoutDeletedDataAreNotRewritten(@TempDir Path folder) throws IOException {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
+            for (String key : List.of("a", "b")) {
+                byte[] value = new byte[key.equals("a") ? 300_000 : 600_000];
+                new Random(1).nextBytes(value);
+                apply(store, new PutRequest(Bytes.of(key), Bytes.wrap(value), 0, false, false, false));
+                store.flush();
+            }
+            List<Path> kept = tablesAbove(folder, 600_000);
+            apply(store, Requests.delete("a"));
+            apply(store, new CompactRequest(store.revision(), true));
+            assertThat(store.reclaimSpace().join()).isTrue();
+            assertThat(store.sizeBytes()).isLessThan(700_000);
+            assertThat(tablesAbove(folder, 600_000)).hasSize(1).isEqualTo(kept);
+        }
+    }
+
+    private static List<Path> tablesAbove(Path folder, long bytes) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve("db-00000001"))) {
+            return files.filter(file -> file.toFile().length() > bytes).toList();
         }
     }
 

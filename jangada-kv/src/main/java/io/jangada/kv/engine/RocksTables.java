@@ -34,7 +34,7 @@ final class RocksTables {
         List<String> files = new ArrayList<>();
         int first = 0;
         for (int next = 1; next <= sections.size(); next++) {
-            if (next == sections.size() || isLarge(sections.get(next - 1)) || isLarge(sections.get(next))) {
+            if (next == sections.size() || needsOwnTable(sections.get(next - 1)) || needsOwnTable(sections.get(next))) {
                 Path file = folder.resolve(PREFIX + files.size());
                 write(buffer, sections.subList(first, next), options, file);
                 // The writer removes the file from the cache of the operating system. Reading it brings it back.
@@ -49,8 +49,9 @@ final class RocksTables {
         }
     }
 
-    private static boolean isLarge(WriteBuffer.Section section) {
-        return section.bytes() >= LARGE_SECTION_BYTES;
+    /** Freeing the space of deletions rewrites everything between the first and the last key of their table. */
+    private static boolean needsOwnTable(WriteBuffer.Section section) {
+        return section.bytes() >= LARGE_SECTION_BYTES || section.deletes();
     }
 
     /** Removes the remains of a crash. They can be links to tables in use, so they must never be overwritten. */

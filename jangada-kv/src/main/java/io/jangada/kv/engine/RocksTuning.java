@@ -80,7 +80,7 @@ final class RocksTuning implements AutoCloseable {
                 .setWriteBufferSize(TABLE_BYTES)
                 .setMaxWriteBufferNumber(2)
                 .setTargetFileSizeBase(TABLE_BYTES)
-                .setMaxBytesForLevelBase(2 * STEP_BYTES)
+                .setMaxBytesForLevelBase(STEP_BYTES)
                 .setMaxCompactionBytes(STEP_BYTES)
                 .setSstPartitionerFactory(sections)
                 .setLevel0FileNumCompactionTrigger(NEW_TABLES)

@@ -30,12 +30,13 @@ final class WriteBuffer {
     private final List<ByteBuffer> chunks = new CopyOnWriteArrayList<>();
     private final AtomicReferenceArray<@Nullable KeyIndex> sections = new AtomicReferenceArray<>(SECTIONS);
     private final int[] sectionBytes = new int[SECTIONS];
+    private final boolean[] sectionDeletes = new boolean[SECTIONS];
     private final AtomicInteger holders = new AtomicInteger();
     private long heapBytes;
     private volatile int end;
 
-    /** The changes of one section, and their size. */
-    record Section(KeyIndex index, int bytes) {}
+    /** The changes of one section, their size, and whether one is a deletion. */
+    record Section(KeyIndex index, int bytes, boolean deletes) {}
 
     WriteBuffer(ChunkPool pool) {
         this.pool = pool;
@@ -92,6 +93,7 @@ final class WriteBuffer {
         }
         index.add(key, address);
         sectionBytes[section] += size;
+        sectionDeletes[section] |= value == null;
         heapBytes += key.length + INDEX_BYTES;
         return address + size;
     }
@@ -146,7 +148,7 @@ final class WriteBuffer {
         for (int section = 0; section < SECTIONS; section++) {
             KeyIndex index = sections.get(section);
             if (index != null) {
-                all.add(new Section(index, sectionBytes[section]));
+                all.add(new Section(index, sectionBytes[section], sectionDeletes[section]));
             }
         }
         return all;

@@ -47,7 +47,11 @@ final class SpaceReclaim {
 
     /** Frees the space of all deleted data and returns whether that succeeded. */
     boolean everything() {
-        return attempt(() -> engine.tryReclaim(RecordKeys.currentBegin(), RecordKeys.eventEnd()));
+        // One step would also rewrite the data between the deletions of two sections. Snapshots keep the old copy.
+        return attempt(() ->
+                engine.tryReclaim(RecordKeys.historyBegin(), views.history().endOf(Long.MAX_VALUE))
+                        && engine.tryReclaim(RecordKeys.currentBegin(), RecordKeys.currentEnd())
+                        && engine.tryReclaim(RecordKeys.event(0, 0), RecordKeys.eventEnd()));
     }
 
     /** Returns whether deleted data was kept for readers. If so, call {@link #finish} later. */
