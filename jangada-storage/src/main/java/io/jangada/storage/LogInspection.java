@@ -289,7 +289,8 @@ public final class LogInspection implements Closeable {
     public Verdict verdict() throws IOException {
         LogOptions options = LogOptions.DEFAULT;
         SpareSegments spares = new SpareSegments(disk, options.segmentBytes(), 0);
-        try (SegmentAllocator allocator = new SegmentAllocator(disk, options.segmentBytes(), spares, Runnable::run)) {
+        try (SegmentAllocator allocator =
+                new SegmentAllocator(disk, options.segmentBytes(), 0, spares, Runnable::run)) {
             RecoveredLog recovered = new Recovery(disk, folder, allocator).run();
             recovered.segment().file().close();
             return new Verdict(recovered.state(), "");

@@ -95,7 +95,8 @@ public final class SegmentedLog implements Storage {
             throws IOException {
         int segmentBytes = options.segmentBytes();
         SpareSegments spares = new SpareSegments(disk, segmentBytes, options.spareSegments());
-        SegmentAllocator allocator = new SegmentAllocator(disk, segmentBytes, spares, options.preparer());
+        SegmentAllocator allocator = new SegmentAllocator(
+                disk, segmentBytes, SpaceMonitor.withMargin(options.reserveBytes()), spares, options.preparer());
         FolderIdentity folder = LogFolder.open(disk, identity.toOwner(), options.folderIds(), allocator);
         spares.load();
         RecoveredLog recovered = new Recovery(disk, folder, allocator).run();

@@ -13,6 +13,7 @@ import io.jangada.storage.segment.SpareSegments;
  */
 public final class SpaceMonitor {
     private static final long SEGMENTS = 2;
+    private static final long MARGINS_PER_RESERVE = 4;
 
     private final Disk disk;
     private final int segmentBytes;
@@ -43,6 +44,11 @@ public final class SpaceMonitor {
         return segmentBytes + segmentBytes / 8L;
     }
 
+    /** Returns the free space with which a node accepts commands again. */
+    public static long withMargin(long reserveBytes) {
+        return reserveBytes + reserveBytes / MARGINS_PER_RESERVE;
+    }
+
     private long reserveBytes() {
         return Math.max(minReserveBytes, SEGMENTS * segmentBytes + snapshotBytes + snapshotBytes / 8);
     }
@@ -66,7 +72,7 @@ public final class SpaceMonitor {
      * node accept commands for only a moment.
      */
     private static SpaceLevel levelOf(long usable, long reserve, SpaceLevel previous) {
-        long margin = reserve / 4;
+        long margin = reserve / MARGINS_PER_RESERVE;
         if (usable < reserve / 2 || (previous == SpaceLevel.EXHAUSTED && usable < reserve / 2 + margin)) {
             return SpaceLevel.EXHAUSTED;
         }

@@ -32,13 +32,15 @@ public final class SegmentAllocator implements Closeable {
 
     private final Disk disk;
     private final int segmentBytes;
+    private final long reserveBytes;
     private final SpareSegments spares;
     private final Executor executor;
     private @Nullable CompletableFuture<DiskFile> prepared;
 
-    public SegmentAllocator(Disk disk, int segmentBytes, SpareSegments spares, Executor executor) {
+    public SegmentAllocator(Disk disk, int segmentBytes, long reserveBytes, SpareSegments spares, Executor executor) {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
+        this.reserveBytes = reserveBytes;
         this.spares = spares;
         this.executor = executor;
     }
@@ -57,12 +59,13 @@ public final class SegmentAllocator implements Closeable {
      * Starts to prepare the next file, if that has not happened yet and enough disk space remains.
      *
      * <p>A failed attempt stops the log. So this waits while the new file would leave less than half a segment for the
-     * state machine and the snapshots: there can be more space when the file is needed.
+     * state machine and the snapshots: there can be more space when the file is needed. The file must not use the
+     * reserve either: the node would reject commands, and no deletion could free that space.
      *
      * @throws IOException if the preparation has failed
      */
     public void prepare() throws IOException {
-        long needed = segmentBytes + segmentBytes / 2L;
+        long needed = segmentBytes + Math.max(segmentBytes / 2L, reserveBytes);
         if (prepared == null && spares.isEmpty() && disk.usableBytes() <= needed) {
             return;
         }

@@ -159,14 +159,14 @@ class FullDiskTest {
     }
 
     @Test
-    void theNextSegmentIsPreparedOnlyIfThereIsSpace() throws IOException {
+    void theNextSegmentIsPreparedOnlyIfTheReserveStaysFree() throws IOException {
         try (SegmentedLog log = open()) {
-            leave(SEGMENT_BYTES * 3 / 2);
+            leave(SEGMENT_BYTES + RESERVE * 5 / 4);
             while (last < 3) {
                 append(log, 500);
             }
             assertThat(disk.list()).doesNotContain("next.tmp");
-            leave(SEGMENT_BYTES * 3 / 2 + 1);
+            leave(SEGMENT_BYTES + RESERVE * 5 / 4 + 1);
             append(log, 10);
             assertThat(disk.list()).contains("next.tmp");
             leave(0);
