@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Protects ordinary clients from floods of requests. Thread-safe.
@@ -40,6 +41,9 @@ final class FloodControl {
 
     private volatile long activeUntilNanos = Long.MIN_VALUE;
 
+    /** The connection whose requests alone have caused the current pacing; null if there are several. */
+    private volatile @Nullable PacedInput onlySender;
+
     /**
      * Creates the protection for one server.
      *
@@ -67,7 +71,8 @@ final class FloodControl {
                 ofAddress);
     }
 
-    synchronized void ordinaryRequest(long nowNanos) {
+    synchronized void ordinaryRequest(PacedInput sender, long nowNanos) {
+        onlySender = nowNanos >= activeUntilNanos || sender == onlySender ? sender : null;
         long leftNanos = Math.max(activeUntilNanos, nowNanos) - nowNanos;
         long activeNanos = Math.max(leftNanos + REQUEST_NANOS, backlog.getAsInt() * BACKLOG_NANOS);
         activeUntilNanos = nowNanos + Math.min(activeNanos, MAX_ACTIVE_NANOS);
@@ -78,8 +83,13 @@ final class FloodControl {
         return pacesFloods(nowNanos) ? turnNanos * (100 - sharePercent) / sharePercent : 0;
     }
 
+    /** Returns whether this flood must wait for its turns. A client needs no protection from itself. */
+    boolean paces(PacedInput flood, long nowNanos) {
+        return flood != onlySender && pacesFloods(nowNanos);
+    }
+
     /** Returns whether floods must wait for their turns. Netty's clock starts at 0, so it does not overflow. */
-    boolean pacesFloods(long nowNanos) {
+    private boolean pacesFloods(long nowNanos) {
         return sharePercent < 100 && nowNanos < activeUntilNanos;
     }
 }

@@ -70,7 +70,7 @@ final class PacedInput extends ChannelDuplexHandler {
         long now = now();
         if (!unread.isEmpty()) {
             unread.add(bytes);
-        } else if (isFlood(now) && control.pacesFloods(now)) {
+        } else if (isFlood(now) && control.paces(this, now)) {
             unread.add(bytes);
             updateReading();
             turns.add(this);
@@ -114,7 +114,7 @@ final class PacedInput extends ChannelDuplexHandler {
             ofAddress.count(Math.max(1, all), nowNanos);
         }
         if (hasRequest && all <= MESSAGES_OF_ONE_CALL && !isFlood(nowNanos)) {
-            control.ordinaryRequest(nowNanos);
+            control.ordinaryRequest(this, nowNanos);
         }
         messages = 0;
         hasRequest = false;

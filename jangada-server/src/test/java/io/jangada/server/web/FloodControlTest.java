@@ -100,6 +100,18 @@ class FloodControlTest {
     }
 
     @Test
+    void aClientIsNotPacedForItsOwnRequests() throws UnknownHostException {
+        Client client = new Client(1);
+        for (int i = 0; i < 10; i++) {
+            client.send(1);
+        }
+        client.send(500);
+        assertThat(client.send(1_000)).isZero();
+        new Client(2).send(1);
+        assertThat(client.send(1)).isOne();
+    }
+
+    @Test
     void anOccasionalRequestDelaysABusyClientOnlyBriefly() throws UnknownHostException {
         Client busy = flood();
         new Client(2).send(1);
