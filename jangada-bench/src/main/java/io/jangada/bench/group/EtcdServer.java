@@ -28,8 +28,8 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
     private static final int BYTES = 256;
     private static final int MOST_CLIENTS = 1_024;
 
-    /** With this limit, the first measurements end in the first minute. */
-    private static final int MOST_SECONDS = 4;
+    /** With this limit for their sum, the first measurements end in the first minute. */
+    private static final int MOST_SECONDS = 48;
 
     /** etcd otherwise stops accepting writes at 2 GiB, which a fast machine reaches. */
     private static final List<String> FLAGS = List.of("--quota-backend-bytes", "8589934592");
@@ -65,7 +65,7 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
             command.addAll(FLAGS);
             try (EtcdCluster cluster = EtcdCluster.start(command, folder)) {
                 cluster.client().createKeys(BYTES);
-                int each = Math.min(seconds, MOST_SECONDS);
+                int each = Math.min(seconds, MOST_SECONDS / (3 * requests.size()));
                 measure(cluster, each, false, steps);
                 while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(warmUpSeconds)) {
                     load(cluster, EtcdRequest.PUT, MOST_CLIENTS, 1);

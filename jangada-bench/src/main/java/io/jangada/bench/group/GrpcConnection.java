@@ -1,9 +1,10 @@
 package io.jangada.bench.group;
 
 import com.google.protobuf.MessageLite;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -11,7 +12,9 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameReader;
+import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -28,7 +31,7 @@ final class GrpcConnection {
 
     private final EventLoop loop;
     private final GrpcCalls calls;
-    private final ChannelFuture connected;
+    private final Channel channel;
     private boolean flushFollows;
     private boolean silent;
 
@@ -36,14 +39,15 @@ final class GrpcConnection {
     GrpcConnection(EventLoop loop, int port) {
         this.loop = loop;
         calls = new GrpcCalls("127.0.0.1:" + port);
-        connected = new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .handler(new Input())
-                .connect("127.0.0.1", port);
+        channel = new NioSocketChannel();
+        channel.pipeline().addLast(new Input());
+        // The event loop uses the fields from here on.
+        Future<?> unusedRegistration = loop.register(channel).syncUninterruptibly();
+        ChannelFuture connected = channel.connect(new InetSocketAddress(NetUtil.LOCALHOST4, port))
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         Future<?> watch =
                 loop.scheduleWithFixedDelay(this::checkProgress, SILENCE_SECONDS, SILENCE_SECONDS, TimeUnit.SECONDS);
-        Future<?> unused = connected.channel().closeFuture().addListener(closed -> {
+        Future<?> unused = channel.closeFuture().addListener(closed -> {
             watch.cancel(false);
             calls.fail(new IOException("the connection to port " + port + " is closed", connected.cause()));
         });
@@ -61,7 +65,7 @@ final class GrpcConnection {
     }
 
     boolean isOpen() {
-        return connected.channel().isOpen();
+        return channel.isOpen();
     }
 
     private void start(GrpcCalls.Call call) {
@@ -74,9 +78,9 @@ final class GrpcConnection {
 
     private void flush() {
         flushFollows = false;
-        if (connected.channel().isActive()) {
+        if (channel.isActive()) {
             try {
-                calls.writeTo(connected.channel());
+                calls.writeTo(channel);
             } catch (Http2Exception e) {
                 fail(e);
             }
@@ -92,7 +96,7 @@ final class GrpcConnection {
 
     private void fail(Throwable problem) {
         calls.fail(problem);
-        Future<?> unused = connected.channel().close();
+        Future<?> unused = channel.close();
     }
 
     private final class Input extends ByteToMessageDecoder {
