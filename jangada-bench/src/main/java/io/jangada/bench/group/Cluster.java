@@ -1,8 +1,6 @@
 package io.jangada.bench.group;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +31,7 @@ final class Cluster implements AutoCloseable {
     static Cluster start(List<String> command, int members, Path folder) throws IOException {
         Cluster cluster = new Cluster();
         try {
-            List<Integer> ports = freePorts(members);
+            List<Integer> ports = FreePorts.take(members);
             for (int number = 1; number <= members; number++) {
                 cluster.nodes.add(NodeProcess.start(command, number, folder, ports));
             }
@@ -42,21 +40,6 @@ final class Cluster implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             cluster.close();
             throw e;
-        }
-    }
-
-    /** Returns different free ports on the loopback address. */
-    static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int number = 0; number < count; number++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
         }
     }
 

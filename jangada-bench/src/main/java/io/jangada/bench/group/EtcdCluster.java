@@ -28,7 +28,7 @@ final class EtcdCluster implements AutoCloseable {
      * @param command a program with the flags of etcd
      */
     static EtcdCluster start(List<String> command, Path folder) throws IOException {
-        List<Integer> ports = Cluster.freePorts(2 * MEMBERS);
+        List<Integer> ports = FreePorts.take(2 * MEMBERS);
         EtcdCluster cluster = new EtcdCluster(ports.subList(MEMBERS, 2 * MEMBERS));
         try {
             List<String> peers = new ArrayList<>();

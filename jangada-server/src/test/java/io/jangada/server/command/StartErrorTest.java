@@ -2,13 +2,12 @@ package io.jangada.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.port.FreePorts;
 import java.io.File;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -27,6 +26,7 @@ class StartErrorTest {
                 .filter(entry -> !entry.contains(MISSING))
                 .collect(Collectors.joining(File.pathSeparator));
         Path log = folder.resolve("log");
+        List<Integer> ports = FreePorts.take(2);
         Process server = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -38,9 +38,9 @@ class StartErrorTest {
                         "--data-dir",
                         folder.resolve("data").toString(),
                         "--listen-client-urls",
-                        freeUrl(),
+                        "http://127.0.0.1:" + ports.get(0),
                         "--listen-peer-urls",
-                        freeUrl())
+                        "http://127.0.0.1:" + ports.get(1))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -54,12 +54,6 @@ class StartErrorTest {
                     .contains("cannot be loaded", "io/micrometer/core/", "install it again");
         } finally {
             server.destroyForcibly();
-        }
-    }
-
-    private static String freeUrl() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "http://127.0.0.1:" + socket.getLocalPort();
         }
     }
 }

@@ -18,9 +18,8 @@ import io.jangada.server.client.Endpoint;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
+import io.jangada.server.port.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +43,7 @@ class DivergentMemberTest {
 
     DivergentMemberTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.ports = freePorts();
+        this.ports = FreePorts.take(6);
     }
 
     @AfterEach
@@ -148,20 +147,6 @@ class DivergentMemberTest {
         JangadaServer started = JangadaServer.start(ConfigReader.read(null, settings, Map.of()), new NoEvents());
         servers.add(started);
         return started;
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < 6; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 
     private static final class NoEvents implements ServerEvents {
