@@ -17,19 +17,13 @@ final class CommandBatching {
     static final long FULL_BYTES = 128 << 10;
 
     private final AtomicLong queuedBytes = new AtomicLong();
-    private boolean enabled;
+    private boolean afterFirstBatch;
     private long untilNanos;
     /** True if the loop runs a turn at {@link #untilNanos} at the latest. */
     private volatile boolean timed;
 
     private volatile boolean writing;
     private volatile boolean delivering;
-
-    /** Lets commands wait. Call this before the threads start. A simulator chooses the delays of commands itself. */
-    void enable(long nowNanos) {
-        untilNanos = nowNanos - MAX_WAIT_NANOS;
-        enabled = true;
-    }
 
     /** Counts the weight of commands that enter the queue, or that leave it if it is negative. Thread-safe. */
     void addBytes(long bytes) {
@@ -60,7 +54,8 @@ final class CommandBatching {
     /** Records that the loop has taken a batch. */
     void taken(long nowNanos) {
         // Rare commands form no batches, so they need no timer.
-        timed = enabled && nowNanos - untilNanos < MAX_WAIT_NANOS;
+        timed = afterFirstBatch && nowNanos - untilNanos < MAX_WAIT_NANOS;
+        afterFirstBatch = true;
         untilNanos = nowNanos + MAX_WAIT_NANOS;
     }
 

@@ -78,7 +78,6 @@ final class NodeLifecycle<R> {
         startCallbacks.run();
         workers.applier().calls().clearInterrupts();
         loop.watchCalls(new CallWatchdog(self, workers.applier(), callbacks, appendListeners, clock.nanoTime()));
-        loop.batchCommands();
         runners = workers().stream().map(runnerFor).toList();
         runners.forEach(WorkerRunner::start);
     }

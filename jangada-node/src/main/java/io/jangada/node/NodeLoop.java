@@ -126,11 +126,6 @@ final class NodeLoop<R> implements Worker {
         timers.watchCalls(calls);
     }
 
-    /** Lets commands wait in the inbox to form batches. */
-    void batchCommands() {
-        inbox.batching().enable(clock.nanoTime());
-    }
-
     @Override
     public long runOnce(long nowNanos) {
         long dueNanos = Long.MAX_VALUE;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CommandBatchingTest {
     private final Group group = new Group(new Group.Setup(1, Options.DEFAULT, SnapshotPolicy.ON_REQUEST));
     private final LocalNode<String> node = group.elect();
-    private final NodeLoop<?> loop = (NodeLoop<?>) node.workers().get(0);
+    private final Worker loop = node.workers().get(0);
     private final Worker journal = node.workers().get(1);
     private final Worker applier = node.workers().get(2);
     private CompletableFuture<String> latest = new CompletableFuture<>();
@@ -20,7 +20,6 @@ class CommandBatchingTest {
     @BeforeEach
     void beginAWrite() {
         group.settle();
-        loop.batchCommands();
         loop.onWork(() -> signals++);
         for (int i = 0; i < 2; i++) {
             assertThat(proposalWakesTheLoop(1)).isTrue();
