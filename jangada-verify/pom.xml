@@ -20,7 +20,8 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Most tests start servers and wait for them. -->
     <jangada.test.forks>3</jangada.test.forks>
-    <jangada.test.args>-Dlogback.configurationFile=io/jangada/server/logback.xml</jangada.test.args>
+    <!-- The clients of OverloadTest receive 20 responses of 50 MB at the same time. -->
+    <jangada.test.args>-XX:MaxDirectMemorySize=3g -Dlogback.configurationFile=io/jangada/server/logback.xml</jangada.test.args>
   </properties>
 
   <dependencies>
