@@ -10,4 +10,11 @@ import org.jspecify.annotations.Nullable;
  *     requested
  */
 public record WatchEvent(
-        boolean deletion, KeyValue kv, @Nullable KeyValue prevKv) {}
+        boolean deletion, KeyValue kv, @Nullable KeyValue prevKv) {
+
+    /** Returns the approximate memory that this event takes. */
+    public long sizeBytes() {
+        long previous = prevKv == null ? 0 : prevKv.value().length();
+        return 200L + kv.key().length() + kv.value().length() + previous;
+    }
+}

@@ -12,13 +12,13 @@ final class History {
     /** All changes in the range with one revision. */
     static final class Element {
         final long revision;
-        final List<WatchEvent> events;
+        final WatchEvent[] events;
         /** The size of all changes up to this one, for measuring distances. */
         final long position;
 
         private volatile @Nullable Element next;
 
-        private Element(long revision, List<WatchEvent> events, long position) {
+        private Element(long revision, WatchEvent[] events, long position) {
             this.revision = revision;
             this.events = events;
             this.position = position;
@@ -30,7 +30,7 @@ final class History {
         }
     }
 
-    private volatile Element last = new Element(0, List.of(), 0);
+    private volatile Element last = new Element(0, new WatchEvent[0], 0);
 
     Element last() {
         return last;
@@ -39,16 +39,10 @@ final class History {
     void add(long revision, List<WatchEvent> events) {
         long bytes = 0;
         for (WatchEvent event : events) {
-            bytes += sizeOf(event);
+            bytes += event.sizeBytes();
         }
-        Element added = new Element(revision, events, last.position + bytes);
+        Element added = new Element(revision, events.toArray(new WatchEvent[0]), last.position + bytes);
         last.next = added;
         last = added;
-    }
-
-    /** Returns roughly the memory that an event takes. */
-    static long sizeOf(WatchEvent event) {
-        long previous = event.prevKv() == null ? 0 : event.prevKv().value().length();
-        return 200L + event.kv().key().length() + event.kv().value().length() + previous;
     }
 }

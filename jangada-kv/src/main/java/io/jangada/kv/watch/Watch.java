@@ -23,6 +23,14 @@ public final class Watch implements AutoCloseable {
      */
     private static final int MAX_REVISIONS_READ = 10_000;
 
+    /**
+     * Batches from memory end at multiples of this size. So watches that lag by different distances get equal batches,
+     * which their receiver can encode once.
+     */
+    private static final long SECTION_BYTES = 128 << 10;
+
+    private static final int USUAL_EVENTS = 32;
+
     private final Watches watches;
     private final Subscribers subscribers;
     private final Runnable listener;
@@ -80,13 +88,19 @@ public final class Watch implements AutoCloseable {
     }
 
     private List<WatchEvent> pollMemory(long maxBytes) {
-        List<WatchEvent> events = new ArrayList<>();
-        long start = delivered.position;
         History.Element following = delivered.next();
-        while (following != null && (events.isEmpty() || delivered.position - start < maxBytes)) {
+        if (following == null) {
+            return List.of();
+        }
+        List<WatchEvent> events = new ArrayList<>(USUAL_EVENTS);
+        long start = delivered.position;
+        long limit = Math.min(maxBytes, SECTION_BYTES - start % SECTION_BYTES);
+        while (following != null && (events.isEmpty() || delivered.position - start < limit)) {
             delivered = following;
             if (following.revision >= next) {
-                events.addAll(following.events);
+                for (WatchEvent event : following.events) {
+                    events.add(event);
+                }
                 next = following.revision + 1;
             }
             following = following.next();
@@ -120,7 +134,7 @@ public final class Watch implements AutoCloseable {
                     }
                     for (WatchEvent event : reader.read()) {
                         events.add(event);
-                        bytes += History.sizeOf(event);
+                        bytes += event.sizeBytes();
                     }
                     revisions++;
                 }

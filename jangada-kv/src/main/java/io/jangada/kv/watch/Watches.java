@@ -6,6 +6,7 @@ import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.mvcc.EventReader;
 import io.jangada.kv.mvcc.KeyRange;
 import io.jangada.kv.mvcc.Meta;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class Watches {
      * The pause after a publication, for each watch that gets changes. A change for many watches costs more than its
      * use by one, so the changes during the pause are sent together.
      */
-    private static final long PAUSE_NANOS = 10_000;
+    private static final long PAUSE_NANOS = 20_000;
 
     /** Shorter pauses do not merge enough to be worth a delay. */
     private static final long MIN_PAUSE_NANOS = 1_000_000;
@@ -187,7 +188,7 @@ public final class Watches {
 
     /** Publishes some of the new changes. Returns whether there are more. */
     private boolean publishStep() {
-        Set<Watch> informed = new LinkedHashSet<>();
+        List<Watch> informed = new ArrayList<>();
         boolean more = false;
         try (Snapshot state = states.get()) {
             if (state != null) {
@@ -203,7 +204,7 @@ public final class Watches {
         return more;
     }
 
-    private synchronized boolean publishStep(Snapshot state, Set<Watch> informed) {
+    private synchronized boolean publishStep(Snapshot state, List<Watch> informed) {
         Meta meta = Meta.of(state);
         long until = meta.revision();
         if (until <= published) {
@@ -242,7 +243,7 @@ public final class Watches {
             for (int revisions = 1; revision != 0; revisions++) {
                 Set<Subscribers> now = new LinkedHashSet<>();
                 for (WatchEvent event : reader.read()) {
-                    bytes += History.sizeOf(event);
+                    bytes += event.sizeBytes();
                     for (Subscribers all : index.find(event.kv().key())) {
                         all.collect(event);
                         now.add(all);

@@ -107,6 +107,21 @@ class WatchesTest {
     }
 
     @Test
+    void watchesThatLagByDifferentDistancesSoonGetEqualBatches() {
+        Watch behind = watch("a", 0);
+        Watch ahead = watch("a", 0);
+        for (int i = 0; i < 300; i++) {
+            apply(put("a", 1_000));
+        }
+        assertThat(revisions(ahead.poll(1))).containsExactly(2L);
+        assertThat(revisions(behind.poll(MEBIBYTE)))
+                .endsWith(revisions(ahead.poll(MEBIBYTE)).toArray(new Long[0]));
+        assertThat(behind.poll(MEBIBYTE).events())
+                .isNotEmpty()
+                .isEqualTo(ahead.poll(MEBIBYTE).events());
+    }
+
+    @Test
     void theListenerIsCalledOnceAfterAnEmptyPoll() {
         Watch watch = watch("a", 0);
         apply(put("a", 1));

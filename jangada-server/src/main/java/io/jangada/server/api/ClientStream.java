@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param <A> the type of the responses
  */
-abstract class ClientStream<A> {
+abstract class ClientStream<A extends MessageLite> {
     /** The pause between checks whether there is a leader, for clients that require one. */
     private static final long LEADER_CHECK_MILLIS = 500;
 
@@ -78,6 +79,13 @@ abstract class ClientStream<A> {
     final void send(A response) {
         if (!ended) {
             observer.onNext(response);
+        }
+    }
+
+    /** Sends a response whose further fields are encoded already. Do not modify the array after this call. */
+    final void send(A response, byte[] furtherFields) {
+        if (!ended) {
+            call.sendEncoded(response.toByteArray(), furtherFields);
         }
     }
 

@@ -1,25 +1,22 @@
 package io.jangada.server.api;
 
-import io.jangada.etcd.mvcc.Event;
-import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest.FilterType;
-import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
-import io.jangada.kv.watch.Watches;
 import io.jangada.server.auth.StandingPermission;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** One watch of a client, with the options of its request. Used on the event loop of its stream. */
 final class ClientWatch {
     private static final long BATCH_BYTES = 1 << 20;
 
     private final long id;
-    private final WatchCreateRequest options;
+    private final boolean reportsProgress;
+    private final EventEncoder.Format format;
     private final Watch position;
     private final StandingPermission permission;
     /** True if changes may wait for their delivery. */
@@ -27,17 +24,28 @@ final class ClientWatch {
     /** True if no changes were sent since the last progress report. */
     private boolean idle = true;
 
+    /** @param listener gets this watch on any thread when it may have changes again */
     ClientWatch(
-            long id, WatchCreateRequest options, Watches watches, StandingPermission permission, Runnable listener) {
+            long id,
+            WatchCreateRequest options,
+            WatchService service,
+            StandingPermission permission,
+            Consumer<ClientWatch> listener) {
         this.id = id;
-        this.options = options;
+        this.reportsProgress = options.getProgressNotify();
+        this.format = new EventEncoder.Format(
+                !options.getFiltersList().contains(FilterType.NOPUT),
+                !options.getFiltersList().contains(FilterType.NODELETE),
+                options.getFragment() ? service.maxFragmentBytes() : Long.MAX_VALUE);
         this.permission = permission;
-        this.position = watches.open(
-                startOf(options),
-                ByteStrings.of(options.getRangeEnd()),
-                options.getStartRevision(),
-                options.getPrevKv(),
-                listener);
+        this.position = service.store()
+                .watches()
+                .open(
+                        startOf(options),
+                        ByteStrings.of(options.getRangeEnd()),
+                        options.getStartRevision(),
+                        options.getPrevKv(),
+                        () -> listener.accept(this));
     }
 
     /** Returns the first key. An empty key in the request is the start of all keys. */
@@ -77,7 +85,7 @@ final class ClientWatch {
     boolean isProgressDue() {
         boolean before = idle;
         idle = true;
-        return before && options.getProgressNotify();
+        return before && reportsProgress;
     }
 
     WatchBatch poll() {
@@ -85,36 +93,12 @@ final class ClientWatch {
     }
 
     /**
-     * Returns the responses with these changes: one, or none if the filters drop all changes. Larger ones are split if
-     * the client supports that.
+     * Returns the encoded events of each response: of one, or of none if the filters drop all changes. Larger ones are
+     * split if the client supports that.
      */
-    List<WatchResponse> responses(
-            List<WatchEvent> events, EventEncoder encoder, ResponseHeader header, int maxFragmentBytes) {
-        List<WatchResponse> responses = new ArrayList<>(1);
-        WatchResponse.Builder response = response(header);
-        long bytes = 0;
-        List<FilterType> filters = options.getFiltersList();
-        for (WatchEvent event : events) {
-            if (filters.contains(event.deletion() ? FilterType.NODELETE : FilterType.NOPUT)) {
-                continue;
-            }
-            Event encoded = encoder.encode(event);
-            if (options.getFragment() && bytes > 0 && bytes + encoded.getSerializedSize() > maxFragmentBytes) {
-                responses.add(response.setFragment(true).build());
-                response = response(header);
-                bytes = 0;
-            }
-            bytes += encoded.getSerializedSize();
-            response.addEvents(encoded);
-        }
-        if (response.getEventsCount() > 0) {
-            responses.add(response.build());
-            idle = false;
-        }
-        return responses;
-    }
-
-    private WatchResponse.Builder response(ResponseHeader header) {
-        return WatchResponse.newBuilder().setHeader(header).setWatchId(id);
+    List<byte[]> encode(List<WatchEvent> events, EventEncoder encoder) {
+        List<byte[]> fragments = encoder.encode(events, format);
+        idle &= fragments.isEmpty();
+        return fragments;
     }
 }

@@ -1,35 +1,80 @@
 package io.jangada.server.api;
 
 import io.jangada.etcd.mvcc.Event;
+import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.model.WatchEvent;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts events of the store to events of the API. Many watches can receive the same event, so the last small ones
- * are kept. A large event contains its value without a copy, so a second conversion costs little. Thread-safe.
+ * Encodes events of the store as the last field of watch responses. The watches of a range usually receive the same
+ * events one after the other, so they share the last results. Thread-safe.
  */
 final class EventEncoder {
-    private static final int KEPT_EVENTS = 1024;
-    private static final int MAX_KEPT_BYTES = 4096;
+    private static final int KEPT_RESULTS = 32;
+    private static final int MAX_KEPT_BYTES = 256 << 10;
 
-    /** Each event has one possible place, where it replaces the previous event. */
-    private final AtomicReferenceArray<@Nullable Encoded> kept = new AtomicReferenceArray<>(KEPT_EVENTS);
+    /** Each result has one possible slot, where it replaces the previous result. */
+    private final AtomicReferenceArray<@Nullable Encoded> kept = new AtomicReferenceArray<>(KEPT_RESULTS);
 
-    private record Encoded(WatchEvent source, Event event) {}
-
-    Event encode(WatchEvent source) {
-        int place = System.identityHashCode(source) % KEPT_EVENTS;
-        Encoded last = kept.get(place);
-        if (last != null && Objects.equals(last.source, source)) {
-            return last.event;
+    /**
+     * The options of a watch that affect the encoded events.
+     *
+     * @param maxFragmentBytes the size from which on events are split over several responses
+     */
+    record Format(boolean puts, boolean deletions, long maxFragmentBytes) {
+        boolean includes(WatchEvent event) {
+            return event.deletion() ? deletions : puts;
         }
-        Event event = convert(source);
-        if (event.getSerializedSize() <= MAX_KEPT_BYTES) {
-            kept.set(place, new Encoded(source, event));
+    }
+
+    private record Encoded(List<WatchEvent> events, Format format, List<byte[]> fragments) {}
+
+    /**
+     * Returns the encoded events of each response; none if the format excludes all events. Do not modify the arrays.
+     *
+     * @param events at least one event
+     */
+    List<byte[]> encode(List<WatchEvent> events, Format format) {
+        int slot = System.identityHashCode(events.get(0)) % KEPT_RESULTS;
+        Encoded last = kept.get(slot);
+        if (last != null && last.format().equals(format) && last.events().equals(events)) {
+            return last.fragments();
         }
-        return event;
+        List<byte[]> fragments = fragments(events, format);
+        long bytes = 0;
+        for (WatchEvent event : events) {
+            bytes += event.sizeBytes();
+        }
+        if (bytes <= MAX_KEPT_BYTES) {
+            kept.set(slot, new Encoded(events, format, fragments));
+        }
+        return fragments;
+    }
+
+    private static List<byte[]> fragments(List<WatchEvent> events, Format format) {
+        List<byte[]> fragments = new ArrayList<>(1);
+        WatchResponse.Builder fragment = WatchResponse.newBuilder();
+        long bytes = 0;
+        for (WatchEvent source : events) {
+            if (!format.includes(source)) {
+                continue;
+            }
+            Event event = convert(source);
+            if (bytes > 0 && bytes + event.getSerializedSize() > format.maxFragmentBytes()) {
+                fragments.add(fragment.build().toByteArray());
+                fragment.clear();
+                bytes = 0;
+            }
+            bytes += event.getSerializedSize();
+            fragment.addEvents(event);
+        }
+        if (bytes > 0) {
+            fragments.add(fragment.build().toByteArray());
+        }
+        return fragments;
     }
 
     private static Event convert(WatchEvent source) {

@@ -18,9 +18,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The watches of one call. They take turns: each sends one batch of changes, as long as the client reads. Used on the
@@ -40,6 +42,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     /** The watches that must read earlier changes from the store. One at a time does, to limit the memory. */
     private final Queue<ClientWatch> lagging = new ArrayDeque<>();
 
+    /** The watches for which the store has reported changes, until the event loop adds them to {@code queue}. */
+    private final Queue<ClientWatch> notified = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean notificationScheduled = new AtomicBoolean();
     private boolean readsStore;
     private long nextId;
     /** The store's revision when the client requested a progress report; 0 if it waits for none. */
@@ -104,13 +110,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             reject(reasonOf(e));
             return;
         }
-        long created = id;
-        ClientWatch watch = new ClientWatch(
-                created,
-                request,
-                service.store().watches(),
-                permission,
-                () -> inOrder(() -> changesAvailable(created)));
+        ClientWatch watch = new ClientWatch(id, request, service, permission, this::changesAvailable);
         watches.put(id, watch);
         // A client without a start revision resumes after the revision of this header.
         long revision = request.getStartRevision() == 0
@@ -125,7 +125,8 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             reportsProgress = true;
             scheduleProgress();
         }
-        changesAvailable(id);
+        enqueue(watch);
+        ready();
     }
 
     /** Returns whether the end is before the key. The end {@code \0} stands for no end. */
@@ -164,11 +165,25 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         return service.headers().at(revision);
     }
 
-    private void changesAvailable(long id) {
-        ClientWatch watch = watches.get(id);
-        if (watch != null && watch.enqueue()) {
+    /** Thread-safe. One task of the event loop serves all watches that have changes by then. */
+    private void changesAvailable(ClientWatch watch) {
+        notified.add(watch);
+        if (notificationScheduled.compareAndSet(false, true)) {
+            eventLoop().execute(this::enqueueNotified);
+        }
+    }
+
+    private void enqueueNotified() {
+        notificationScheduled.set(false);
+        for (ClientWatch watch = notified.poll(); watch != null; watch = notified.poll()) {
+            enqueue(watch);
+        }
+        ready();
+    }
+
+    private void enqueue(ClientWatch watch) {
+        if (watches.get(watch.id()) == watch && watch.enqueue()) {
             queue.add(watch);
-            ready();
         }
     }
 
@@ -220,7 +235,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         watch.dequeued();
         deliver(watch, batch);
         // Further changes may have become available during the read.
-        changesAvailable(watch.id());
+        enqueue(watch);
         ready();
     }
 
@@ -240,12 +255,17 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         }
         List<WatchEvent> events = batch.events();
         if (!events.isEmpty() && isPermitted(watch)) {
-            long revision = events.get(events.size() - 1).kv().modRevision();
-            watch.responses(events, service.encoder(), header(revision), service.maxFragmentBytes())
-                    .forEach(this::send);
-            if (watch.enqueue()) {
-                queue.add(watch);
+            ResponseHeader header = header(events.get(events.size() - 1).kv().modRevision());
+            List<byte[]> fragments = watch.encode(events, service.encoder());
+            for (int i = 0; i < fragments.size(); i++) {
+                WatchResponse response = WatchResponse.newBuilder()
+                        .setHeader(header)
+                        .setWatchId(watch.id())
+                        .setFragment(i + 1 < fragments.size())
+                        .build();
+                send(response, fragments.get(i));
             }
+            enqueue(watch);
         }
     }
 

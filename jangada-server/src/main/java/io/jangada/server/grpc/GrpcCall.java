@@ -46,6 +46,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     /** The only message of the response, if it is small. It is sent together with the status. */
     private byte @Nullable [] smallMessage;
 
+    private @Nullable MessageBatch batch;
     private @Nullable Runnable whenSent;
     private boolean headersSent;
     private boolean cancelled;
@@ -130,10 +131,26 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
             } else {
                 ByteBuf encoded = encode(content, size);
                 beginResponse();
+                writeBatch();
                 exchange.write(encoded);
             }
         } catch (IOException e) {
             throw new IllegalStateException("cannot encode the response", e);
+        }
+    }
+
+    @Override
+    public final void sendEncoded(byte[] start, byte[] rest) {
+        beginResponse();
+        if (batch == null) {
+            batch = new MessageBatch(exchange);
+        }
+        batch.add(start, rest);
+    }
+
+    private void writeBatch() {
+        if (batch != null) {
+            batch.write();
         }
     }
 
@@ -194,6 +211,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
             return;
         }
         release();
+        writeBatch();
         ChannelFuture last = smallMessage != null && status.isOk()
                 ? exchange.writeSmall(GrpcHeaders.RESPONSE, smallMessage, GrpcHeaders.trailers(status))
                 : exchange.write(

@@ -55,6 +55,12 @@ public interface IncomingCall {
     /** Ends the call, whatever the gRPC library has done with it. */
     void end(Status status);
 
+    /**
+     * Sends a response of a stream whose encoding consists of these two parts. Do not modify them after this call:
+     * other calls can send the same arrays.
+     */
+    void sendEncoded(byte[] start, byte[] rest);
+
     /** Returns whether {@link #beginMessage} is possible. Thread-safe. */
     default boolean canSendParts() {
         return false;

@@ -15,7 +15,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -78,6 +80,12 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
             throw new IllegalStateException("the response has no JSON form", e);
         }
         write(200, json);
+    }
+
+    @Override
+    public void sendEncoded(byte[] start, byte[] rest) {
+        sendMessage(method.parseResponse(
+                new SequenceInputStream(new ByteArrayInputStream(start), new ByteArrayInputStream(rest))));
     }
 
     /** Returns the line for a response of a stream. */

@@ -13,6 +13,7 @@ import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.etcd.rpc.WatchCancelRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest.FilterType;
@@ -176,6 +177,31 @@ class WatchServiceTest {
                     .extracting(event -> event.getPrevKv().getVersion())
                     .isEqualTo(id % 2 == 0 ? Collections.nCopies(changes, 0L) : versions(0, changes - 1));
         });
+    }
+
+    @Test
+    void smallAndLargeResponsesKeepTheirOrder() throws InterruptedException {
+        List<Integer> sizes = List.of(1, 5_000, 16_300, 16_384, 100_000, 1, 5_000, 1);
+        for (int i = 0; i < sizes.size(); i++) {
+            put("key " + i, "v".repeat(sizes.get(i)));
+        }
+        for (int i = 0; i < sizes.size(); i++) {
+            requests.onNext(create("key " + i).build());
+        }
+        assertThat(received.next(sizes.size())).allMatch(WatchResponse::getCreated);
+        TxnRequest.Builder all = TxnRequest.newBuilder();
+        for (int i = 0; i < sizes.size(); i++) {
+            all.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(ByteString.copyFromUtf8("key " + i))
+                    .setIgnoreValue(true);
+        }
+        kv.txn(all.build());
+        requests.onNext(PROGRESS);
+        assertThat(received.next(sizes.size()))
+                .extracting(response -> response.getEvents(0).getKv().getValue().size())
+                .isEqualTo(sizes);
+        assertProgress(-1, sizes.size() + 2);
     }
 
     private static List<Long> versions(long first, long last) {
