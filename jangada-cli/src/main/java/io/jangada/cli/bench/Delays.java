@@ -19,10 +19,12 @@ final class Delays {
         return new Histogram(MAX_NANOS, 2);
     }
 
-    /** Records the event of the update with this number. */
-    synchronized void add(long number, long delayNanos) {
-        if (number >= firstMeasured) {
-            nanos.recordValue(Math.max(0, Math.min(MAX_NANOS, delayNanos)));
+    /** Records events that were received at this time. */
+    synchronized void add(Events events, long nowNanos) {
+        for (int event = 0; event < events.count(); event++) {
+            if (events.number(event) >= firstMeasured) {
+                nanos.recordValue(Math.max(0, Math.min(MAX_NANOS, nowNanos - events.dueNanos(event))));
+            }
         }
     }
 

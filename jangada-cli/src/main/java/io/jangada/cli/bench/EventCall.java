@@ -6,11 +6,10 @@ import com.google.protobuf.WireFormat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.jangada.etcd.mvcc.Event;
-import io.jangada.etcd.mvcc.KeyValue;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
@@ -38,6 +37,8 @@ final class EventCall extends ClientCall.Listener<byte[]> {
     private final Consumer<Status> failure;
     /** The last version of the key that each watch has received, by its ID. Each update adds 1. */
     private final long[] versions;
+
+    private final Events events = new Events();
 
     EventCall(Channel channel, int watches, Delays delays, CountDownLatch created, Consumer<Status> failure) {
         this.call = channel.newCall(WATCH, CallOptions.DEFAULT);
@@ -79,7 +80,9 @@ final class EventCall extends ClientCall.Listener<byte[]> {
     private void read(byte[] response, long now) throws IOException {
         int watch = 0;
         CodedInputStream in = CodedInputStream.newInstance(response);
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        while (!in.isAtEnd()) {
+            int offset = in.getTotalBytesRead();
+            int tag = in.readTag();
             switch (WireFormat.getTagFieldNumber(tag)) {
                 case WatchResponse.WATCH_ID_FIELD_NUMBER -> watch = (int) in.readInt64();
                 case WatchResponse.CREATED_FIELD_NUMBER -> {
@@ -92,45 +95,25 @@ final class EventCall extends ClientCall.Listener<byte[]> {
                         failure.accept(Status.ABORTED.withDescription("the server has ended a watch"));
                     }
                 }
-                case WatchResponse.EVENTS_FIELD_NUMBER -> event(in, watch, now);
-                default -> in.skipField(tag);
-            }
-        }
-    }
-
-    private void event(CodedInputStream in, int watch, long now) throws IOException {
-        int end = in.pushLimit(in.readRawVarint32());
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            if (WireFormat.getTagFieldNumber(tag) == Event.KV_FIELD_NUMBER) {
-                int endOfKv = in.pushLimit(in.readRawVarint32());
-                keyValue(in, watch, now);
-                in.popLimit(endOfKv);
-            } else {
-                in.skipField(tag);
-            }
-        }
-        in.popLimit(end);
-    }
-
-    private void keyValue(CodedInputStream in, int watch, long now) throws IOException {
-        long version = 0;
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            switch (WireFormat.getTagFieldNumber(tag)) {
-                case KeyValue.VERSION_FIELD_NUMBER -> version = in.readInt64();
-                case KeyValue.VALUE_FIELD_NUMBER -> {
-                    int size = in.readRawVarint32();
-                    long number = in.readRawLittleEndian64();
-                    long dueNanos = in.readRawLittleEndian64();
-                    in.skipRawBytes(size - UpdatePlan.MIN_VALUE_BYTES);
-                    delays.add(number, now - dueNanos);
+                case WatchResponse.EVENTS_FIELD_NUMBER -> {
+                    // This is the last field.
+                    events.read(response, offset);
+                    count(watch, now);
+                    return;
                 }
                 default -> in.skipField(tag);
             }
         }
-        if (versions[watch] != 0 && version != versions[watch] + 1) {
-            delays.addMisplaced();
+    }
+
+    private void count(int watch, long now) {
+        delays.add(events, now);
+        for (int event = 0; event < events.count(); event++) {
+            if (versions[watch] != 0 && events.version(event) != versions[watch] + 1) {
+                delays.addMisplaced();
+            }
+            versions[watch] = events.version(event);
         }
-        versions[watch] = version;
     }
 
     /** Leaves the responses as they are. */
@@ -143,7 +126,12 @@ final class EventCall extends ClientCall.Listener<byte[]> {
         @Override
         public byte[] parse(InputStream message) {
             try {
-                return message.readAllBytes();
+                if (!(message instanceof KnownLength)) {
+                    return message.readAllBytes();
+                }
+                byte[] bytes = new byte[message.available()];
+                int unused = message.readNBytes(bytes, 0, bytes.length);
+                return bytes;
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read a response of the server", e);
             }
