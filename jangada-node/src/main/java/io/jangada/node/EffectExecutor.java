@@ -96,12 +96,16 @@ final class EffectExecutor<R> {
         if (write != null) {
             workers.journal().submit(write);
         }
-        effects.messages().forEach(message -> transport.send(group, message));
-        effects.promises().forEach(deferred::add);
-        effects.appended().forEach(position -> {
+        for (var message : effects.messages()) {
+            transport.send(group, message);
+        }
+        for (var promise : effects.promises()) {
+            deferred.add(promise);
+        }
+        for (var position : effects.appended()) {
             requests.proposals().appended(position, passedToApplier);
             requests.changes().appended(position);
-        });
+        }
         SnapshotMeta install = effects.install();
         if (install != null && install.index() > passedToApplier) {
             install(install);
@@ -109,20 +113,41 @@ final class EffectExecutor<R> {
         if (effects.applyTo() > passedToApplier) {
             passToApplier(effects.applyTo());
         }
-        effects.loads().forEach(workers.background()::load);
-        effects.repairReads().forEach(workers.background()::readForRepair);
-        effects.readChunks().forEach(workers.background()::readChunk);
-        effects.stageChunks().forEach(piece -> workers.background()
-                .stageChunk(piece, applier().isWitness()));
-        effects.readReady().forEach(requests.reads()::confirmed);
-        passReachedRequests();
-        effects.refused().forEach(refused -> requests.refused(refused, nowNanos));
-        effects.changesRefused().forEach(refused -> requests.changes().refused(refused, nowNanos));
-        if (!effects.transfersEnded().isEmpty()) {
-            effects.transfersEnded().forEach(ended -> requests.transfers().ended(ended, raft.status()));
-        }
+        passToBackground(effects);
+        answerRequests(effects, nowNanos);
         if (effects.membership() != null) {
             connectToMembers();
+        }
+    }
+
+    private void passToBackground(Effects effects) {
+        for (var load : effects.loads()) {
+            workers.background().load(load);
+        }
+        for (var read : effects.repairReads()) {
+            workers.background().readForRepair(read);
+        }
+        for (var chunk : effects.readChunks()) {
+            workers.background().readChunk(chunk);
+        }
+        for (var chunk : effects.stageChunks()) {
+            workers.background().stageChunk(chunk, applier().isWitness());
+        }
+    }
+
+    private void answerRequests(Effects effects, long nowNanos) {
+        for (var ready : effects.readReady()) {
+            requests.reads().confirmed(ready);
+        }
+        passReachedRequests();
+        for (var refused : effects.refused()) {
+            requests.refused(refused, nowNanos);
+        }
+        for (var refused : effects.changesRefused()) {
+            requests.changes().refused(refused, nowNanos);
+        }
+        for (var ended : effects.transfersEnded()) {
+            requests.transfers().ended(ended, raft.status());
         }
     }
 
