@@ -23,6 +23,10 @@ final class RocksLibrary {
 
     private static boolean loaded;
 
+    static {
+        GlibcDetection.report();
+    }
+
     private RocksLibrary() {}
 
     /**

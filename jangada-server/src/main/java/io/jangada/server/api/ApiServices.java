@@ -2,6 +2,7 @@ package io.jangada.server.api;
 
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthGrpc;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.etcd.admin.AdminGrpc;
 import io.jangada.etcd.election.ElectionGrpc;
@@ -14,20 +15,53 @@ import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.grpc.GrpcLimits;
-import io.jangada.server.grpc.LazyService;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.jangada.server.grpc.GrpcServices;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Creates the gRPC services of the API. Methods that are not implemented return {@code Unimplemented}. */
-public final class ApiServices {
+/**
+ * The gRPC services of one node. Each is created at its first call, because that loads hundreds of classes. Methods
+ * that are not implemented return {@code Unimplemented}. Thread-safe.
+ */
+public final class ApiServices implements GrpcServices.Source {
 
     /** The number of bytes by which a message may exceed the maximum request size, as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-    private ApiServices() {}
+    /** The services that reflection describes. */
+    private static final List<String> DESCRIBED = List.of(
+            KVGrpc.SERVICE_NAME,
+            ClusterGrpc.SERVICE_NAME,
+            MaintenanceGrpc.SERVICE_NAME,
+            AdminGrpc.SERVICE_NAME,
+            WatchGrpc.SERVICE_NAME,
+            LeaseGrpc.SERVICE_NAME,
+            LockGrpc.SERVICE_NAME,
+            ElectionGrpc.SERVICE_NAME,
+            AuthGrpc.SERVICE_NAME,
+            HealthGrpc.SERVICE_NAME);
+
+    private final Backend backend;
+    private final RejectionCounts rejections;
+    private final OpenStreams streams;
+    private final Headers headers;
+    private final CallLimits calls;
+    private final Commands commands;
+    private final Map<String, ServerServiceDefinition> created = new HashMap<>();
+    private @Nullable Waiting waiting;
+
+    public ApiServices(Backend backend, RejectionCounts rejections, OpenStreams streams) {
+        ServerLimits limits = backend.limits();
+        this.backend = backend;
+        this.rejections = rejections;
+        this.streams = streams;
+        this.headers = new Headers(backend.clusterView(), backend.node());
+        this.calls = new CallLimits(limits.requestTimeout(), limits.slowRequest(), backend.memory(), rejections);
+        this.commands = new Commands(backend);
+    }
 
     /** Returns the maximum size of a message. */
     public static int maxMessageBytes(Backend backend) {
@@ -43,33 +77,58 @@ public final class ApiServices {
                 GrpcErrors::statusOf);
     }
 
-    /** Returns the services of one node. */
-    public static List<LazyService> of(Backend backend, RejectionCounts rejections, OpenStreams streams) {
-        ServerLimits limits = backend.limits();
-        Headers headers = new Headers(backend.clusterView(), backend.node());
-        CallLimits calls = new CallLimits(limits.requestTimeout(), limits.slowRequest(), backend.memory(), rejections);
-        Commands commands = new Commands(backend);
-        WaitingLine line = new WaitingLine(
-                backend.store(), backend.access(), commands, backend.readPool().small());
-        Waiting waiting = new Waiting(commands, line, streams);
-        Map<String, Supplier<ServerServiceDefinition>> services = new LinkedHashMap<>();
-        services.put(KVGrpc.SERVICE_NAME, () -> NestedTransactions.in(new KvService(backend, headers, calls)));
-        services.put(ClusterGrpc.SERVICE_NAME, () -> new ClusterService(backend, headers, calls).bindService());
-        services.put(MaintenanceGrpc.SERVICE_NAME, () -> new MaintenanceService(backend, headers, commands, calls)
-                .bindService());
-        services.put(AdminGrpc.SERVICE_NAME, () -> new AdminService(backend, headers, calls).bindService());
-        services.put(WatchGrpc.SERVICE_NAME, () -> new WatchService(backend, headers, streams).bindService());
-        services.put(LeaseGrpc.SERVICE_NAME, () -> new LeaseService(backend, headers, commands, calls, streams)
-                .bindService());
-        services.put(LockGrpc.SERVICE_NAME, () -> new LockService(backend.store(), headers, commands, waiting, calls)
-                .bindService());
-        services.put(
-                ElectionGrpc.SERVICE_NAME,
-                () -> new ElectionService(backend, headers, commands, waiting, calls, streams).bindService());
-        services.put(AuthGrpc.SERVICE_NAME, () -> new AuthService(backend, headers, commands, calls).bindService());
-        List<LazyService> all = new ArrayList<>();
-        services.forEach((name, service) -> all.add(new LazyService(
-                name, () -> ServerInterceptors.intercept(service.get(), new CallChecks(backend, rejections)))));
-        return all;
+    @Override
+    public synchronized @Nullable ServerServiceDefinition find(String name) {
+        ServerServiceDefinition service = created.get(name);
+        if (service == null) {
+            service = create(name);
+            if (service != null) {
+                created.put(name, service);
+            }
+        }
+        return service;
+    }
+
+    /** The standard services of gRPC have no checks, so a learner has them too. */
+    private @Nullable ServerServiceDefinition create(String name) {
+        return switch (name) {
+            case KVGrpc.SERVICE_NAME -> checked(NestedTransactions.in(new KvService(backend, headers, calls)));
+            case ClusterGrpc.SERVICE_NAME -> checked(new ClusterService(backend, headers, calls).bindService());
+            case MaintenanceGrpc.SERVICE_NAME ->
+                checked(new MaintenanceService(backend, headers, commands, calls).bindService());
+            case AdminGrpc.SERVICE_NAME -> checked(new AdminService(backend, headers, calls).bindService());
+            case WatchGrpc.SERVICE_NAME -> checked(new WatchService(backend, headers, streams).bindService());
+            case LeaseGrpc.SERVICE_NAME ->
+                checked(new LeaseService(backend, headers, commands, calls, streams).bindService());
+            case LockGrpc.SERVICE_NAME ->
+                checked(new LockService(backend.store(), headers, commands, waiting(), calls).bindService());
+            case ElectionGrpc.SERVICE_NAME ->
+                checked(new ElectionService(backend, headers, commands, waiting(), calls, streams).bindService());
+            case AuthGrpc.SERVICE_NAME -> checked(new AuthService(backend, headers, commands, calls).bindService());
+            case HealthGrpc.SERVICE_NAME -> new HealthService(backend, streams).bindService();
+            case ReflectionService.NAME, ReflectionService.FORMER_NAME ->
+                ReflectionService.of(
+                        name,
+                        DESCRIBED.stream()
+                                .map(other -> Objects.requireNonNull(find(other)))
+                                .toList());
+            default -> null;
+        };
+    }
+
+    private ServerServiceDefinition checked(ServerServiceDefinition service) {
+        return ServerInterceptors.intercept(service, new CallChecks(backend, rejections));
+    }
+
+    private Waiting waiting() {
+        if (waiting == null) {
+            WaitingLine line = new WaitingLine(
+                    backend.store(),
+                    backend.access(),
+                    commands,
+                    backend.readPool().small());
+            waiting = new Waiting(commands, line, streams);
+        }
+        return waiting;
     }
 }

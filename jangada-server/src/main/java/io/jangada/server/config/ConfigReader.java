@@ -7,11 +7,12 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +50,12 @@ public final class ConfigReader {
                 given(Setting.ADVERTISE_CLIENT_URLS) ? urls(Setting.ADVERTISE_CLIENT_URLS) : listenClients);
         HttpUrl listenPeer = oneUrl(Setting.LISTEN_PEER_URLS);
         List<InitialMember> members = members(name, listenPeer);
-        HttpUrl advertisedPeer = members.stream()
-                .filter(member -> member.name().equals(name))
-                .map(InitialMember::peerUrl)
-                .findFirst()
-                .orElse(listenPeer);
+        HttpUrl advertisedPeer = listenPeer;
+        for (InitialMember member : members) {
+            if (member.name().equals(name)) {
+                advertisedPeer = member.peerUrl();
+            }
+        }
         Path dataDir = parse(
                 Setting.DATA_DIR, given(Setting.DATA_DIR) ? text(Setting.DATA_DIR) : name + ".jangada", this::path);
         TlsReader tls = new TlsReader(new Values());
@@ -157,13 +159,15 @@ public final class ConfigReader {
         }
         checkOwnPeerUrl(name, peers);
         List<InitialMember> members = new ArrayList<>();
+        Set<HttpUrl> urls = new HashSet<>();
         for (Map.Entry<String, List<HttpUrl>> peer : peers.entrySet()) {
             if (peer.getValue().size() != 1) {
                 throw invalid(Setting.INITIAL_CLUSTER, "member '" + peer.getKey() + "' is in the list more than once");
             }
             members.add(new InitialMember(peer.getKey(), peer.getValue().get(0)));
+            urls.add(peer.getValue().get(0));
         }
-        if (members.stream().map(InitialMember::peerUrl).distinct().count() < members.size()) {
+        if (urls.size() < members.size()) {
             throw invalid(Setting.INITIAL_CLUSTER, "two members have the same peer URL");
         }
         return members;
@@ -210,10 +214,8 @@ public final class ConfigReader {
     }
 
     private String text(Setting setting) {
-        return settings.get(setting)
-                .map(Settings.Given::value)
-                .orElse(setting.defaultText())
-                .strip();
+        Optional<Settings.Given> given = settings.get(setting);
+        return (given.isPresent() ? given.get().value() : setting.defaultText()).strip();
     }
 
     private long number(Setting setting, long least, long most) {
@@ -231,9 +233,11 @@ public final class ConfigReader {
     }
 
     private List<HttpUrl> urls(Setting setting) {
-        return parse(setting, text(setting), text -> parts(text).stream()
-                .map(HttpUrl::parse)
-                .toList());
+        List<HttpUrl> urls = new ArrayList<>();
+        for (String part : parts(text(setting))) {
+            urls.add(parse(setting, part, HttpUrl::parse));
+        }
+        return List.copyOf(urls);
     }
 
     private HttpUrl oneUrl(Setting setting) {
@@ -272,10 +276,13 @@ public final class ConfigReader {
     }
 
     private static List<String> parts(String text) {
-        return Arrays.stream(text.split(",", -1))
-                .map(String::strip)
-                .filter(part -> !part.isEmpty())
-                .toList();
+        List<String> parts = new ArrayList<>();
+        for (String part : text.split(",", -1)) {
+            if (!part.isBlank()) {
+                parts.add(part.strip());
+            }
+        }
+        return parts;
     }
 
     private <T> T parse(Setting setting, String text, Function<String, T> parser) {

@@ -1,13 +1,12 @@
 package io.jangada.server.grpc;
 
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Http2Exchange;
 import io.jangada.server.web.Response;
 import io.netty.util.AsciiString;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +14,22 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC services of a server. */
 public final class GrpcServices {
 
-    private final Map<String, LazyService> services = new HashMap<>();
+    private final Source services;
     private final Map<AsciiString, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
     private final GrpcLimits limits;
     private volatile @Nullable Status stopped;
 
-    public GrpcServices(List<LazyService> services, GrpcLimits limits) {
+    /** Provides services by their names. */
+    @FunctionalInterface
+    public interface Source {
+        /** Returns the service with this full name, or null. Each call for a name must return the same service. */
+        @Nullable
+        ServerServiceDefinition find(String name);
+    }
+
+    public GrpcServices(Source services, GrpcLimits limits) {
+        this.services = services;
         this.limits = limits;
-        services.forEach(service -> this.services.put(service.name(), service));
     }
 
     /** Returns the method at a path like {@code /service/method}, or null. */
@@ -32,18 +39,15 @@ public final class GrpcServices {
         return known == null && describe(path.toString()) ? methods.get(key) : known;
     }
 
-    /** Adds the methods of the service in this path. Returns false if there is none, or if they were there. */
+    /** Adds the methods of the service in this path. Returns false if there is no such service. */
     private boolean describe(String path) {
         int end = path.lastIndexOf('/');
-        LazyService service = end < 1 ? null : services.get(path.substring(1, end));
+        ServerServiceDefinition service = end < 1 ? null : services.find(path.substring(1, end));
         if (service == null) {
             return false;
         }
-        synchronized (this) {
-            for (ServerMethodDefinition<?, ?> method : service.definition().getMethods()) {
-                ServerMethodDefinition<?, ?> unused = methods.putIfAbsent(
-                        AsciiString.of("/" + method.getMethodDescriptor().getFullMethodName()), method);
-            }
+        for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+            methods.put(AsciiString.of("/" + method.getMethodDescriptor().getFullMethodName()), method);
         }
         return true;
     }

@@ -47,7 +47,8 @@ public final class ClusterView {
 
     /** Returns the member with this identity. */
     public Optional<Member> find(NodeId id) {
-        return members().stream().filter(member -> member.id().equals(id)).findFirst();
+        Membership now = currentMembership();
+        return now.members().contains(id) ? Optional.of(Member.of(id, now)) : Optional.empty();
     }
 
     /** Returns the name of a member; its identity if the name is not known. */

@@ -2,13 +2,11 @@ package io.jangada.server.member;
 
 import io.jangada.server.config.HttpUrl;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 
 /**
  * The description of a member that the membership stores as its address
@@ -47,9 +45,9 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
     public MemberAddress {
         peerUrls = List.copyOf(peerUrls);
         // In the order of the text, so that a parsed address equals the original one.
-        clientUrls = clientUrls.stream()
-                .sorted(Comparator.comparing(HttpUrl::secure))
-                .toList();
+        List<HttpUrl> ordered = select(clientUrls, false);
+        ordered.addAll(select(clientUrls, true));
+        clientUrls = List.copyOf(ordered);
         if (!name.matches("[A-Za-z0-9._-]{0,64}")) {
             throw new IllegalArgumentException(
                     "'" + name + "' is not a valid member name. Use up to 64 letters, digits, '.', '_' or '-'");
@@ -71,16 +69,16 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
         if (!name.isEmpty()) {
             text.append(NAME).append('=').append(name).append(' ');
         }
-        text.append(PEERS)
-                .append('=')
-                .append(join(peerUrls.stream()
-                        .map(url -> new HttpUrl(url.host(), url.port()))
-                        .toList()));
-        if (peerUrls.stream().anyMatch(HttpUrl::secure)) {
+        List<HttpUrl> plainPeers = new ArrayList<>();
+        for (HttpUrl url : peerUrls) {
+            plainPeers.add(new HttpUrl(url.host(), url.port()));
+        }
+        text.append(PEERS).append('=').append(join(plainPeers));
+        if (!plainPeers.equals(peerUrls)) {
             text.append(' ').append(SECURE_PEERS).append('=').append(join(peerUrls));
         }
-        append(text, CLIENTS, clientUrls.stream().filter(url -> !url.secure()).toList());
-        append(text, SECURE_CLIENTS, clientUrls.stream().filter(HttpUrl::secure).toList());
+        append(text, CLIENTS, select(clientUrls, false));
+        append(text, SECURE_CLIENTS, select(clientUrls, true));
         if (level > 0) {
             text.append(' ').append(LEVEL).append('=').append(level);
         }
@@ -111,7 +109,7 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
                         "'" + text + "' contains '" + field.substring(0, equals) + "' more than once");
             }
         }
-        List<HttpUrl> clients = new ArrayList<>(urls(fields.getOrDefault(CLIENTS, "")));
+        List<HttpUrl> clients = urls(fields.getOrDefault(CLIENTS, ""));
         clients.addAll(urls(fields.getOrDefault(SECURE_CLIENTS, "")));
         return new MemberAddress(
                 fields.getOrDefault(NAME, ""),
@@ -137,13 +135,30 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
     }
 
     private static List<HttpUrl> urls(String text) {
-        return Arrays.stream(text.split(",", -1))
-                .filter(url -> !url.isEmpty())
-                .map(HttpUrl::parse)
-                .toList();
+        List<HttpUrl> urls = new ArrayList<>();
+        for (String url : text.split(",", -1)) {
+            if (!url.isEmpty()) {
+                urls.add(HttpUrl.parse(url));
+            }
+        }
+        return urls;
+    }
+
+    private static List<HttpUrl> select(List<HttpUrl> urls, boolean secure) {
+        List<HttpUrl> selected = new ArrayList<>();
+        for (HttpUrl url : urls) {
+            if (url.secure() == secure) {
+                selected.add(url);
+            }
+        }
+        return selected;
     }
 
     private static String join(List<HttpUrl> urls) {
-        return urls.stream().map(HttpUrl::toString).collect(Collectors.joining(","));
+        StringJoiner text = new StringJoiner(",");
+        for (HttpUrl url : urls) {
+            text.add(url.toString());
+        }
+        return text.toString();
     }
 }

@@ -4,14 +4,10 @@ import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.Backend;
 import io.jangada.server.api.OpenStreams;
 import io.jangada.server.api.RejectionCounts;
-import io.jangada.server.api.StandardServices;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.grpc.GrpcServices;
-import io.jangada.server.http.CrossOriginAccess;
-import io.jangada.server.http.PlainEndpoints;
-import io.jangada.server.json.JsonGateway;
 import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.web.ClientLimits;
 import io.jangada.server.web.WebAddress;
@@ -65,19 +61,10 @@ public final class ClientPort implements AutoCloseable {
         OpenStreams streams = new OpenStreams(backend.watch(), leaderPatience);
         RejectionCounts rejections = new RejectionCounts();
         GrpcServices services = new GrpcServices(
-                StandardServices.with(ApiServices.of(backend, rejections, streams), backend, streams),
-                ApiServices.limits(backend, rejections));
+                new ApiServices(backend, rejections, streams), ApiServices.limits(backend, rejections));
         ClientTls tls = urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(tlsSettings, urls) : null;
-        ClientRoutes routes = new ClientRoutes(
-                services,
-                new JsonGateway(
-                        services,
-                        ApiServices.maxMessageBytes(backend),
-                        backend.memory().requests(),
-                        backend.limits().webOrigins()),
-                new PlainEndpoints(backend, ServerMetrics.of(backend, rejections, expiries(tls, peerTls))),
-                new CrossOriginAccess(backend.limits().webOrigins()),
-                backend.gateway());
+        ClientRoutes routes =
+                new ClientRoutes(backend, services, ServerMetrics.of(backend, rejections, expiries(tls, peerTls)));
         List<WebAddress> addresses = urls.stream()
                 .map(url -> new WebAddress(
                         new InetSocketAddress(url.bareHost(), url.port()),

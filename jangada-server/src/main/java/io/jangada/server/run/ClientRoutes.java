@@ -1,20 +1,35 @@
 package io.jangada.server.run;
 
+import io.jangada.server.api.ApiServices;
+import io.jangada.server.api.Backend;
+import io.jangada.server.config.WebOrigins;
 import io.jangada.server.error.ServerError;
-import io.jangada.server.gateway.RequestGateway;
 import io.jangada.server.grpc.GrpcServices;
 import io.jangada.server.http.CrossOriginAccess;
 import io.jangada.server.http.PlainEndpoints;
 import io.jangada.server.json.JsonGateway;
+import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Response;
 import io.jangada.server.web.Routes;
 import org.jspecify.annotations.Nullable;
 
 /** Distributes the requests of clients: gRPC calls, calls with JSON, and requests to the plain endpoints. */
-record ClientRoutes(
-        GrpcServices grpc, JsonGateway json, PlainEndpoints plain, CrossOriginAccess origins, RequestGateway<?> gateway)
-        implements Routes {
+final class ClientRoutes implements Routes {
+    private final Backend backend;
+    private final GrpcServices grpc;
+    private final ServerMetrics metrics;
+
+    /** Created for the first request, because many servers in tests get only gRPC calls. */
+    private @Nullable HttpRoutes http;
+
+    private record HttpRoutes(CrossOriginAccess origins, JsonGateway json, PlainEndpoints plain) {}
+
+    ClientRoutes(Backend backend, GrpcServices grpc, ServerMetrics metrics) {
+        this.backend = backend;
+        this.grpc = grpc;
+        this.metrics = metrics;
+    }
 
     @Override
     public Exchange.Listener begin(Exchange exchange) {
@@ -22,18 +37,29 @@ record ClientRoutes(
         if (call != null) {
             return call;
         }
-        if (origins.handle(exchange)) {
+        HttpRoutes routes = http();
+        if (routes.origins().handle(exchange)) {
             return Exchange.Listener.NONE;
         }
-        Exchange.@Nullable Listener request = json.begin(exchange);
+        Exchange.@Nullable Listener request = routes.json().begin(exchange);
         if (request == null) {
-            request = plain.begin(exchange);
+            request = routes.plain().begin(exchange);
         }
         if (request == null) {
             exchange.respond(Response.text(404, "Not Found\n"));
             request = Exchange.Listener.NONE;
         }
         return request;
+    }
+
+    private synchronized HttpRoutes http() {
+        if (http == null) {
+            WebOrigins origins = backend.limits().webOrigins();
+            JsonGateway json = new JsonGateway(
+                    grpc, ApiServices.maxMessageBytes(backend), backend.memory().requests(), origins);
+            http = new HttpRoutes(new CrossOriginAccess(origins), json, new PlainEndpoints(backend, metrics));
+        }
+        return http;
     }
 
     @Override
@@ -45,6 +71,6 @@ record ClientRoutes(
 
     @Override
     public int backlog() {
-        return gateway.pending();
+        return backend.gateway().pending();
     }
 }

@@ -12,7 +12,6 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.server.grpc.GrpcLimits;
 import io.jangada.server.grpc.GrpcServices;
-import io.jangada.server.grpc.LazyService;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.ServerMemory;
 import io.jangada.server.web.ClientLimits;
@@ -139,8 +138,7 @@ class UnaryCallTest {
                                 (request, observer) -> service.accept(UnaryCall.begin("put", observer, limits))))
                 .build();
         GrpcServices services = new GrpcServices(
-                List.of(new LazyService(KVGrpc.SERVICE_NAME, () -> puts)),
-                new GrpcLimits(1 << 20, memory.requests(), () -> {}, GrpcErrors::statusOf));
+                name -> puts, new GrpcLimits(1 << 20, memory.requests(), () -> {}, GrpcErrors::statusOf));
         server = WebServer.start(
                 eventLoops,
                 List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),

@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
@@ -62,9 +63,7 @@ class CallWindowTest {
             }
         };
         return new GrpcServices(
-                List.of(
-                        new LazyService(KVGrpc.SERVICE_NAME, kv::bindService),
-                        new LazyService(LeaseGrpc.SERVICE_NAME, leases::bindService)),
+                Map.of(KVGrpc.SERVICE_NAME, kv.bindService(), LeaseGrpc.SERVICE_NAME, leases.bindService())::get,
                 new GrpcLimits(1_000, new MemoryBudget(1_000), () -> {}, (call, failure) -> Status.INTERNAL));
     }
 

@@ -12,40 +12,24 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.jangada.server.grpc.LazyService;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The standard services of gRPC: health checks, and reflection, with which tools such as grpcurl find the services of a
- * server. A learner has them too.
- */
-public final class StandardServices {
-    private static final String REFLECTION = "grpc.reflection.v1.ServerReflection";
+/** The reflection service of gRPC, with which tools such as grpcurl find the services of a server. */
+final class ReflectionService {
+    static final String NAME = "grpc.reflection.v1.ServerReflection";
 
-    /** Older tools know only this name of the reflection service. Its messages are the same. */
-    private static final String FORMER_REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
+    /** Older tools know only this name of the service. Its messages are the same. */
+    static final String FORMER_NAME = "grpc.reflection.v1alpha.ServerReflection";
 
-    private StandardServices() {}
+    private ReflectionService() {}
 
-    /** Returns the standard services and these others, which reflection describes too. */
-    public static List<LazyService> with(List<LazyService> others, Backend backend, OpenStreams streams) {
-        List<LazyService> all = new ArrayList<>(others);
-        all.add(new LazyService(HealthGrpc.SERVICE_NAME, () -> new HealthService(backend, streams).bindService()));
-        List<LazyService> described = List.copyOf(all);
-        all.add(new LazyService(REFLECTION, () -> reflection(described)));
-        all.add(new LazyService(FORMER_REFLECTION, () -> renamed(reflection(described), FORMER_REFLECTION)));
-        return all;
-    }
-
-    private static ServerServiceDefinition reflection(List<LazyService> described) {
-        List<ServerServiceDefinition> definitions =
-                described.stream().map(LazyService::definition).toList();
-        return ServerInterceptors.intercept(
-                ProtoReflectionServiceV1.newInstance(), new WithServices(new Described(definitions)));
+    /** Returns the service with one of its two names. */
+    static ServerServiceDefinition of(String name, List<ServerServiceDefinition> described) {
+        ServerServiceDefinition service = ServerInterceptors.intercept(
+                ProtoReflectionServiceV1.newInstance(), new WithServices(new Described(described)));
+        return name.equals(NAME) ? service : renamed(service, name);
     }
 
     private static ServerServiceDefinition renamed(ServerServiceDefinition service, String name) {
