@@ -49,7 +49,7 @@ final class Subscribers {
 
     /** Adds the collected changes to the history. */
     void endRevision(long revision) {
-        history.add(revision, pending);
+        history.add(revision, List.copyOf(pending));
         pending.clear();
     }
 

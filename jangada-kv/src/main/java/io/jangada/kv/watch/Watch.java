@@ -23,14 +23,6 @@ public final class Watch implements AutoCloseable {
      */
     private static final int MAX_REVISIONS_READ = 10_000;
 
-    /**
-     * Batches from memory end at multiples of this size. So watches that lag by different distances get equal batches,
-     * which their receiver can encode once.
-     */
-    private static final long SECTION_BYTES = 128 << 10;
-
-    private static final int USUAL_EVENTS = 32;
-
     private final Watches watches;
     private final Subscribers subscribers;
     private final Runnable listener;
@@ -75,9 +67,7 @@ public final class Watch implements AutoCloseable {
                 from = next;
                 until = storedUntil;
                 if (from > until && !watches.hasFailed()) {
-                    List<WatchEvent> events = pollMemory(maxBytes);
-                    waiting = events.isEmpty();
-                    return new WatchBatch(events, 0);
+                    return pollMemory(maxBytes);
                 }
             }
             WatchBatch batch = pollStore(from, until, maxBytes);
@@ -87,25 +77,20 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    private List<WatchEvent> pollMemory(long maxBytes) {
+    private WatchBatch pollMemory(long maxBytes) {
         History.Element following = delivered.next();
-        if (following == null) {
-            return List.of();
-        }
-        List<WatchEvent> events = new ArrayList<>(USUAL_EVENTS);
-        long start = delivered.position;
-        long limit = Math.min(maxBytes, SECTION_BYTES - start % SECTION_BYTES);
-        while (following != null && (events.isEmpty() || delivered.position - start < limit)) {
+        while (following != null && following.revision < next) {
             delivered = following;
-            if (following.revision >= next) {
-                for (WatchEvent event : following.events) {
-                    events.add(event);
-                }
-                next = following.revision + 1;
-            }
             following = following.next();
         }
-        return events;
+        waiting = following == null;
+        if (following == null) {
+            return WatchBatch.EMPTY;
+        }
+        History.Run run = subscribers.history().from(following, maxBytes);
+        delivered = run.last();
+        next = delivered.revision + 1;
+        return run.batch();
     }
 
     /** Reads some changes of these revisions and moves the position after them. */

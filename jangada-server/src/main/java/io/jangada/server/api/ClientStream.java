@@ -1,6 +1,5 @@
 package io.jangada.server.api;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -16,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param <A> the type of the responses
  */
-abstract class ClientStream<A extends MessageLite> {
+abstract class ClientStream<A> {
     /** The pause between checks whether there is a leader, for clients that require one. */
     private static final long LEADER_CHECK_MILLIS = 500;
 
@@ -82,10 +81,10 @@ abstract class ClientStream<A extends MessageLite> {
         }
     }
 
-    /** Sends a response whose further fields are encoded already. Do not modify the array after this call. */
-    final void send(A response, byte[] furtherFields) {
+    /** Sends a response whose encoding consists of these parts. Do not modify them after this call. */
+    final void sendEncoded(byte[]... parts) {
         if (!ended) {
-            call.sendEncoded(response.toByteArray(), furtherFields);
+            call.sendEncoded(parts);
         }
     }
 

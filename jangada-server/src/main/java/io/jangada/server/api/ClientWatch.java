@@ -2,6 +2,7 @@ package io.jangada.server.api;
 
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest.FilterType;
+import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.Watch;
@@ -15,6 +16,7 @@ final class ClientWatch {
     private static final long BATCH_BYTES = 1 << 20;
 
     private final long id;
+    private final byte[] encodedId;
     private final boolean reportsProgress;
     private final EventEncoder.Format format;
     private final Watch position;
@@ -32,6 +34,7 @@ final class ClientWatch {
             StandingPermission permission,
             Consumer<ClientWatch> listener) {
         this.id = id;
+        this.encodedId = WatchResponse.newBuilder().setWatchId(id).build().toByteArray();
         this.reportsProgress = options.getProgressNotify();
         this.format = new EventEncoder.Format(
                 !options.getFiltersList().contains(FilterType.NOPUT),
@@ -59,6 +62,11 @@ final class ClientWatch {
 
     long id() {
         return id;
+    }
+
+    /** Returns the ID as a field of a response. Do not modify the array. */
+    byte[] encodedId() {
+        return encodedId;
     }
 
     Watch position() {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes events of the store as the last field of watch responses. The watches of a range usually receive the same
+ * Encodes events of the store as the last fields of watch responses. The watches of a range usually receive the same
  * events one after the other, so they share the last results. Thread-safe.
  */
 final class EventEncoder {
@@ -64,7 +64,7 @@ final class EventEncoder {
             }
             Event event = convert(source);
             if (bytes > 0 && bytes + event.getSerializedSize() > format.maxFragmentBytes()) {
-                fragments.add(fragment.build().toByteArray());
+                fragments.add(fragment.setFragment(true).build().toByteArray());
                 fragment.clear();
                 bytes = 0;
             }

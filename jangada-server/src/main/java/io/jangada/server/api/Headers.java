@@ -20,6 +20,10 @@ public final class Headers {
         return at(revision, node.status());
     }
 
+    long term() {
+        return node.status().raft().term();
+    }
+
     ResponseHeader at(long revision, NodeStatus status) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterView.cluster().value())

@@ -1,6 +1,5 @@
 package io.jangada.server.api;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.stub.StreamObserver;
 
 /**
@@ -10,7 +9,7 @@ import io.grpc.stub.StreamObserver;
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
-abstract class RequestStream<Q, A extends MessageLite> extends ClientStream<A> implements StreamObserver<Q> {
+abstract class RequestStream<Q, A> extends ClientStream<A> implements StreamObserver<Q> {
     private boolean receiving;
     private boolean allReceived;
 

@@ -1,11 +1,13 @@
 package io.jangada.server.api;
 
 import io.grpc.stub.StreamObserver;
+import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.Bytes;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
@@ -22,6 +24,11 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     private final int maxFragmentBytes;
     private final Duration progressInterval;
     private final EventEncoder encoder = new EventEncoder();
+
+    /** The previous result of {@link #encodedHeader}, which the next watch probably needs too. */
+    private volatile EncodedHeader recent = new EncodedHeader(-1, -1, Bytes.EMPTY);
+
+    private record EncodedHeader(long revision, long term, Bytes bytes) {}
 
     WatchService(Backend backend, Headers headers, OpenStreams streams) {
         this.store = backend.store();
@@ -50,6 +57,18 @@ final class WatchService extends WatchGrpc.WatchImplBase {
 
     Headers headers() {
         return headers;
+    }
+
+    /** Returns the header with this revision as a field of a response. Do not modify the array. */
+    byte[] encodedHeader(long revision) {
+        EncodedHeader known = recent;
+        if (known.revision() != revision || known.term() != headers.term()) {
+            ResponseHeader header = headers.at(revision);
+            byte[] bytes = WatchResponse.newBuilder().setHeader(header).build().toByteArray();
+            known = new EncodedHeader(revision, header.getRaftTerm(), Bytes.wrap(bytes));
+            recent = known;
+        }
+        return known.bytes().array();
     }
 
     EventEncoder encoder() {

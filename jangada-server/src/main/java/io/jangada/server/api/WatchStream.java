@@ -255,15 +255,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         }
         List<WatchEvent> events = batch.events();
         if (!events.isEmpty() && isPermitted(watch)) {
-            ResponseHeader header = header(events.get(events.size() - 1).kv().modRevision());
-            List<byte[]> fragments = watch.encode(events, service.encoder());
-            for (int i = 0; i < fragments.size(); i++) {
-                WatchResponse response = WatchResponse.newBuilder()
-                        .setHeader(header)
-                        .setWatchId(watch.id())
-                        .setFragment(i + 1 < fragments.size())
-                        .build();
-                send(response, fragments.get(i));
+            byte[] header =
+                    service.encodedHeader(events.get(events.size() - 1).kv().modRevision());
+            for (byte[] fragment : watch.encode(events, service.encoder())) {
+                sendEncoded(header, watch.encodedId(), fragment);
             }
             enqueue(watch);
         }

@@ -140,12 +140,12 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     }
 
     @Override
-    public final void sendEncoded(byte[] start, byte[] rest) {
+    public final void sendEncoded(byte[]... parts) {
         beginResponse();
         if (batch == null) {
             batch = new MessageBatch(exchange);
         }
-        batch.add(start, rest);
+        batch.add(parts);
     }
 
     private void writeBatch() {

@@ -56,10 +56,10 @@ public interface IncomingCall {
     void end(Status status);
 
     /**
-     * Sends a response of a stream whose encoding consists of these two parts. Do not modify them after this call:
-     * other calls can send the same arrays.
+     * Sends a response of a stream whose encoding consists of these parts. Do not modify them after this call: other
+     * calls can send the same arrays.
      */
-    void sendEncoded(byte[] start, byte[] rest);
+    void sendEncoded(byte[]... parts);
 
     /** Returns whether {@link #beginMessage} is possible. Thread-safe. */
     default boolean canSendParts() {

@@ -24,17 +24,22 @@ final class MessageBatch {
         this.exchange = exchange;
     }
 
-    /** Adds a message that consists of two parts. Do not modify them after this call. */
-    void add(byte[] start, byte[] rest) {
-        int length = Math.addExact(start.length, rest.length);
-        boolean copied = rest.length < MAX_BYTES;
-        ByteBuf buffer = withSpaceFor(MessageReader.PREFIX_BYTES + (copied ? length : start.length));
-        buffer.writeByte(0).writeInt(length).writeBytes(start);
+    /** Adds a message that consists of these parts. Do not modify them after this call. */
+    void add(byte[]... parts) {
+        int length = 0;
+        for (byte[] part : parts) {
+            length = Math.addExact(length, part.length);
+        }
+        boolean copied = length <= MAX_BYTES - MessageReader.PREFIX_BYTES;
+        ByteBuf buffer = withSpaceFor(MessageReader.PREFIX_BYTES + (copied ? length : 0));
+        buffer.writeByte(0).writeInt(length);
         if (copied) {
-            buffer.writeBytes(rest);
+            for (byte[] part : parts) {
+                buffer.writeBytes(part);
+            }
         } else {
             write();
-            exchange.write(Unpooled.wrappedBuffer(rest));
+            exchange.write(Unpooled.wrappedBuffer(parts));
         }
     }
 

@@ -10,14 +10,13 @@ import io.grpc.Status;
 import io.jangada.server.grpc.IncomingCall;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Response;
+import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.SequenceInputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -83,9 +82,8 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
     }
 
     @Override
-    public void sendEncoded(byte[] start, byte[] rest) {
-        sendMessage(method.parseResponse(
-                new SequenceInputStream(new ByteArrayInputStream(start), new ByteArrayInputStream(rest))));
+    public void sendEncoded(byte[]... parts) {
+        sendMessage(method.parseResponse(new ByteBufInputStream(Unpooled.wrappedBuffer(parts))));
     }
 
     /** Returns the line for a response of a stream. */
