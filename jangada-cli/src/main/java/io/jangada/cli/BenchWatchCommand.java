@@ -49,7 +49,7 @@ final class BenchWatchCommand extends ClientCommand {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            defaultValue = "10",
+            defaultValue = "30",
             description = "Duration of the updates before the measurement (default: ${DEFAULT-VALUE}).")
     private int warmUp;
 
