@@ -27,12 +27,8 @@ public final class Zeros {
 
     /** Puts this number of zeros into the target. */
     public static void put(ByteBuffer target, int count) {
-        int end = target.position() + count;
-        while (target.position() + Long.BYTES <= end) {
-            target.putLong(0);
-        }
-        while (target.position() < end) {
-            target.put((byte) 0);
+        for (int left = count; left > 0; left -= BLOCK.capacity()) {
+            target.put(BLOCK.slice(0, Math.min(left, BLOCK.capacity())));
         }
     }
 
