@@ -4,7 +4,6 @@ import io.jangada.transport.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings for TLS, and checks whether they belong together. */
@@ -13,6 +12,14 @@ final class TlsReader {
     private static final List<String> VERSIONS = List.of("TLS1.2", "TLS1.3");
 
     private static final List<String> JAVA_VERSIONS = List.of("TLSv1.2", "TLSv1.3");
+
+    /** The settings that have no effect without TLS between members. */
+    private static final List<Setting> PEER_SETTINGS = List.of(
+            Setting.PEER_CERT_FILE,
+            Setting.PEER_KEY_FILE,
+            Setting.PEER_TRUSTED_CA_FILE,
+            Setting.PEER_CRL_FILE,
+            Setting.PEER_AUTO_TLS);
 
     private final Source source;
 
@@ -86,12 +93,11 @@ final class TlsReader {
                         Setting.LISTEN_PEER_URLS,
                         "other members connect to " + advertised + ", so this URL must start with https:// too");
             }
-            Stream.concat(files.stream(), Stream.of(Setting.PEER_CRL_FILE, Setting.PEER_AUTO_TLS))
-                    .filter(setting -> isGiven(setting) && (!setting.isSwitch() || isTrue(setting)))
-                    .findFirst()
-                    .ifPresent(unused -> {
-                        throw source.invalid(unused, "it needs a URL that starts with https:// in --listen-peer-urls");
-                    });
+            for (Setting setting : PEER_SETTINGS) {
+                if (isGiven(setting) && (!setting.isSwitch() || isTrue(setting))) {
+                    throw source.invalid(setting, "it needs a URL that starts with https:// in --listen-peer-urls");
+                }
+            }
             return null;
         }
         boolean plainText = isTrue(Setting.PEER_ALLOW_PLAIN_TEXT);

@@ -3,6 +3,7 @@ package io.jangada.server.http;
 import com.google.gson.JsonObject;
 import io.jangada.server.api.ApiVersion;
 import io.jangada.server.api.Backend;
+import io.jangada.server.metrics.MetricSources;
 import io.jangada.server.metrics.ServerMetrics;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Response;
@@ -27,14 +28,29 @@ public final class PlainEndpoints {
 
     private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
 
-    public PlainEndpoints(Backend backend, ServerMetrics metrics) {
+    private final Backend backend;
+    private final MetricSources sources;
+
+    /** Created for the first request, because many servers never get one. */
+    private @Nullable ServerMetrics metrics;
+
+    public PlainEndpoints(Backend backend, MetricSources sources) {
+        this.backend = backend;
+        this.sources = sources;
         endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
         endpoints.put(
                 "/metrics",
-                exchange ->
-                        CompletableFuture.completedFuture(new Response(200, METRICS_TYPE, metrics.text(), Map.of())));
+                exchange -> CompletableFuture.completedFuture(
+                        new Response(200, METRICS_TYPE, metrics().text(), Map.of())));
         endpoints.put("/health", new HealthEndpoint(backend)::check);
         new HealthProbes(backend).addTo(endpoints);
+    }
+
+    private synchronized ServerMetrics metrics() {
+        if (metrics == null) {
+            metrics = new ServerMetrics(backend, sources);
+        }
+        return metrics;
     }
 
     private static String version() {

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Counts how often this member has seen a new leader, including the first one. A leader that is lost and returns counts
  * again, as in etcd.
  */
-final class LeaderChanges {
+public final class LeaderChanges {
     private final AtomicLong count = new AtomicLong();
     private NodeId last = NodeId.NONE;
 

@@ -7,18 +7,13 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.server.api.Backend;
-import io.jangada.server.api.RejectionCounts;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.time.Instant;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of one member for Prometheus, read at the time of each request. Metrics that etcd has too have etcd's
@@ -28,48 +23,24 @@ import org.jspecify.annotations.Nullable;
 public final class ServerMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final LeaderChanges leaderChanges = new LeaderChanges();
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Backend backend;
-    private final RejectionCounts rejections;
-    private final Map<String, Supplier<Instant>> expiries;
-    /** Created for the first request, because many servers in tests never get one. */
-    private @Nullable PrometheusMeterRegistry registry;
+    private final MetricSources sources;
 
-    private ServerMetrics(Backend backend, RejectionCounts rejections, Map<String, Supplier<Instant>> expiries) {
+    /** Creates the metrics, which loads hundreds of classes. */
+    public ServerMetrics(Backend backend, MetricSources sources) {
         this.backend = backend;
-        this.rejections = rejections;
-        this.expiries = Map.copyOf(expiries);
-    }
-
-    /**
-     * Creates the metrics and starts to count leader changes.
-     *
-     * @param expiries when the certificate for each kind of connections expires
-     */
-    public static ServerMetrics of(
-            Backend backend, RejectionCounts rejections, Map<String, Supplier<Instant>> expiries) {
-        ServerMetrics metrics = new ServerMetrics(backend, rejections, expiries);
-        backend.node().onStatusChange(metrics.leaderChanges::changed);
-        return metrics;
+        this.sources = sources;
+        registerServer();
+        registerLog();
+        registerDisk();
+        registerRefusals();
+        registerCertificates();
     }
 
     /** Returns all metrics in Prometheus' text format, version 0.0.4. */
     public String text() {
-        return registry().scrape();
-    }
-
-    private synchronized PrometheusMeterRegistry registry() {
-        PrometheusMeterRegistry created = registry;
-        if (created == null) {
-            created = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-            registry = created;
-            registerServer();
-            registerLog();
-            registerDisk();
-            registerRefusals();
-            registerCertificates();
-        }
-        return created;
+        return registry.scrape();
     }
 
     private void registerServer() {
@@ -89,7 +60,7 @@ public final class ServerMetrics {
         counter(
                 "etcd_server_leader_changes_seen_total",
                 "Number of times that this member has seen a new leader, including the first one",
-                leaderChanges::count);
+                sources.leaderChanges()::count);
         // These are gauges in etcd. This library does not allow the suffix _total for gauges; queries work in the same
         // way.
         counter(
@@ -161,16 +132,17 @@ public final class ServerMetrics {
                     Tags.of("limit", label(limit)),
                     "Client requests that were rejected without effect because of a limit. Space: free disk space."
                             + " Work: all other limits",
-                    () -> rejections.of(limit));
+                    () -> sources.rejections().of(limit));
         }
     }
 
     private void registerCertificates() {
-        expiries.forEach((connections, expiry) -> gauge(
-                "jangada_certificate_expiry_seconds",
-                Tags.of("connections", connections),
-                "When the certificate of this server, or one in its chain, expires, in seconds since 1970",
-                () -> expiry.get().getEpochSecond()));
+        sources.expiries()
+                .forEach((connections, expiry) -> gauge(
+                        "jangada_certificate_expiry_seconds",
+                        Tags.of("connections", connections),
+                        "When the certificate of this server, or one in its chain, expires, in seconds since 1970",
+                        () -> expiry.get().getEpochSecond()));
     }
 
     private void gauge(String name, String help, DoubleSupplier value) {
@@ -181,7 +153,7 @@ public final class ServerMetrics {
         Gauge.builder(name, this, self -> value.getAsDouble())
                 .tags(tags)
                 .description(help)
-                .register(registry());
+                .register(registry);
     }
 
     private void counter(String name, String help, DoubleSupplier value) {
@@ -192,7 +164,7 @@ public final class ServerMetrics {
         FunctionCounter.builder(name, this, self -> value.getAsDouble())
                 .tags(tags)
                 .description(help)
-                .register(registry());
+                .register(registry);
     }
 
     private static double usableBytes(StorageSpace space) {

@@ -8,7 +8,7 @@ import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.grpc.GrpcServices;
-import io.jangada.server.metrics.ServerMetrics;
+import io.jangada.server.metrics.MetricSources;
 import io.jangada.server.web.ClientLimits;
 import io.jangada.server.web.WebAddress;
 import io.jangada.server.web.WebServer;
@@ -63,8 +63,8 @@ public final class ClientPort implements AutoCloseable {
         GrpcServices services = new GrpcServices(
                 new ApiServices(backend, rejections, streams), ApiServices.limits(backend, rejections));
         ClientTls tls = urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(tlsSettings, urls) : null;
-        ClientRoutes routes =
-                new ClientRoutes(backend, services, ServerMetrics.of(backend, rejections, expiries(tls, peerTls)));
+        ClientRoutes routes = new ClientRoutes(
+                backend, services, MetricSources.of(backend.node(), rejections, expiries(tls, peerTls)));
         List<WebAddress> addresses = urls.stream()
                 .map(url -> new WebAddress(
                         new InetSocketAddress(url.bareHost(), url.port()),

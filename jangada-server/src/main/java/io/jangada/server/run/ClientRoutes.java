@@ -8,7 +8,7 @@ import io.jangada.server.grpc.GrpcServices;
 import io.jangada.server.http.CrossOriginAccess;
 import io.jangada.server.http.PlainEndpoints;
 import io.jangada.server.json.JsonGateway;
-import io.jangada.server.metrics.ServerMetrics;
+import io.jangada.server.metrics.MetricSources;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Response;
 import io.jangada.server.web.Routes;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class ClientRoutes implements Routes {
     private final Backend backend;
     private final GrpcServices grpc;
-    private final ServerMetrics metrics;
+    private final MetricSources metrics;
 
     /** Created for the first request, because many servers in tests get only gRPC calls. */
     private @Nullable HttpRoutes http;
 
     private record HttpRoutes(CrossOriginAccess origins, JsonGateway json, PlainEndpoints plain) {}
 
-    ClientRoutes(Backend backend, GrpcServices grpc, ServerMetrics metrics) {
+    ClientRoutes(Backend backend, GrpcServices grpc, MetricSources metrics) {
         this.backend = backend;
         this.grpc = grpc;
         this.metrics = metrics;
