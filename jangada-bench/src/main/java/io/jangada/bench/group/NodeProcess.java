@@ -1,7 +1,7 @@
 package io.jangada.bench.group;
 
-import java.io.BufferedWriter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,11 +42,7 @@ final class NodeProcess implements AutoCloseable {
      * @throws IOException if the request has failed or the node has ended; the message has the reason
      */
     String ask(String request) throws IOException {
-        BufferedWriter in = process.outputWriter();
-        in.write(request);
-        in.newLine();
-        in.flush();
-        String answer = process.inputReader().readLine();
+        String answer = trySend(request + "\n") ? process.inputReader().readLine() : null;
         if (answer == null) {
             throw new IOException("a node has ended: " + lastLines(errors));
         }
@@ -54,6 +50,17 @@ final class NodeProcess implements AutoCloseable {
             throw new IOException(answer.substring(NodeProgram.FAILED.length()));
         }
         return answer;
+    }
+
+    /** Returns false if the process has ended. */
+    private boolean trySend(String line) {
+        try {
+            process.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
+            process.getOutputStream().flush();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Sends a request whose answer is a number. */
@@ -114,7 +121,9 @@ final class NodeProcess implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            process.outputWriter().close();
+            if (process.isAlive()) {
+                process.getOutputStream().close();
+            }
             if (!process.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException("a node did not stop within " + CLOSE_SECONDS + " seconds");
             }
