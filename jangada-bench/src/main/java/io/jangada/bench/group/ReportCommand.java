@@ -27,7 +27,7 @@ abstract class ReportCommand extends BenchCommand {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Load before a library is measured (default: 15, or 40 in a comparison of libraries).")
+            description = "Load before a library is measured (default: 15, or 70 in a comparison of libraries).")
     private @Nullable Integer warmUpSeconds;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Also writes the results as JSON.")
@@ -69,7 +69,7 @@ abstract class ReportCommand extends BenchCommand {
     }
 
     final int warmUpSeconds(boolean otherLibraries) {
-        return positive("--warm-up", Objects.requireNonNullElse(warmUpSeconds, otherLibraries ? 40 : 15));
+        return positive("--warm-up", Objects.requireNonNullElse(warmUpSeconds, otherLibraries ? 70 : 15));
     }
 
     /** Runs one measurement. Its failure goes into the report and does not end the others. */
