@@ -17,9 +17,10 @@ final class GlibcDetection {
     /** Returns whether RocksDB has the result. If not, it uses its own detection. */
     static boolean report() {
         try {
-            if (System.getenv("ROCKSDB_MUSL_LIBC") != null
-                    || !Files.readString(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1)
-                            .contains("/libc.so.6")) {
+            String files = Files.readString(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1);
+            // Before glibc 2.34, the name of the file contains the version.
+            boolean glibc = files.contains("/libc.so.6") || files.contains("/libc-2.");
+            if (!glibc || System.getenv("ROCKSDB_MUSL_LIBC") != null) {
                 return false;
             }
             // The only setting for this is the environment variable, which a program cannot change.
