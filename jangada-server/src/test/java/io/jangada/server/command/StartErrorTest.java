@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartErrorTest {
 
     /** The server needs this library for the client port, after the threads of the node have started. */
-    private static final String MISSING = "micrometer-core-1";
+    private static final String MISSING = "jangada-etcd-proto";
 
     @Test
     void aMissingLibraryEndsTheProcessWithAnExplanation(@TempDir Path folder) throws Exception {
@@ -51,7 +51,7 @@ class StartErrorTest {
             assertThat(server.exitValue()).as(output).isEqualTo(ExitCode.CANNOT_START);
             assertThat(output.lines().reduce("", (before, line) -> line))
                     .startsWith("jangada: cannot start member default (data folder " + folder.resolve("data"))
-                    .contains("cannot be loaded", "io/micrometer/core/", "install it again");
+                    .contains("cannot be loaded", "io/jangada/etcd/", "install it again");
         } finally {
             server.destroyForcibly();
         }
