@@ -51,7 +51,7 @@ class DevClusterTest {
         System.setProperty(
                 SERVER_CLASS_PATH,
                 Arrays.stream(classPath.split(File.pathSeparator, -1))
-                        .filter(entry -> !entry.contains("micrometer-core-1"))
+                        .filter(entry -> !entry.contains("jangada-etcd-proto"))
                         .map(entry -> withoutLibraries(Path.of(entry), folder))
                         .collect(Collectors.joining(File.pathSeparator)));
         DevCluster cluster = new DevCluster(DevLayout.fromBasePort(folder.resolve("dev"), freePort()), SILENT);
