@@ -15,7 +15,7 @@ final class TestTerminal implements AutoCloseable {
     private Thread background = new Thread();
 
     /** Text that other threads can wait for. */
-    static final class Output extends StringWriter {
+    final class Output extends StringWriter {
         @Override
         public void flush() {
             synchronized (this) {
@@ -28,7 +28,7 @@ final class TestTerminal implements AutoCloseable {
             while (!expected.test(toString())) {
                 long leftMillis = (end - System.nanoTime()) / 1_000_000;
                 assertThat(leftMillis)
-                        .as("time left to wait for more than: %s", this)
+                        .as("time left to wait for more than: %s%nerrors: %s", this, err)
                         .isPositive();
                 wait(leftMillis);
             }
