@@ -62,7 +62,10 @@ final class EtcdctlTest {
                 .orElseThrow(() -> new AssertionError("'" + words + "' is missing in\n" + dev.log()));
     }
 
-    private static String run(String command) {
+    private static String run(String printed) {
+        // Beside other tests, the first TLS connection of new processes can take longer than the default limits.
+        String command = printed
+                + (printed.contains("etcdctl") ? " --dial-timeout 30s --command-timeout 30s" : " --timeout 30000");
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of("env", "ETCDCTL_API=3", "bash", "-c", command), SourceTree.root(), "", Duration.ofSeconds(60));
         assertThat(finished.exitCode()).as("%s%n%s", command, finished.output()).isZero();
