@@ -6,6 +6,7 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
@@ -39,12 +40,27 @@ class RemovedFolderTest {
         node.changeMembership(MembershipChange.of(step), Duration.ofSeconds(60)).get();
     }
 
+    /** Also waits for the leader's own change that stores the incarnation, because it would block the next change. */
+    private static void addLearner(RaftNode<String> leader, NodeId learner, String address) throws Exception {
+        CompletableFuture<Membership> stored = new CompletableFuture<>();
+        leader.observe(NodeEvent.MembershipChanged.class, event -> {
+            Membership members = event.membership().membership();
+            if (members.isLearner(learner) && members.infoOf(learner).incarnation() != 0) {
+                stored.complete(members);
+            }
+        });
+        change(leader, new MembershipStep.AddLearner(learner, MemberInfo.at(address)));
+        stored.get();
+        // This command commits all earlier entries.
+        leader.propose(new byte[1]).get();
+    }
+
     @Test
     void itLearnsOfARemovalDuringItsAbsence() throws Exception {
         try (RaftNode<String> stays = builder(1).start()) {
             try (RaftNode<String> leaves = builder(2).join().start()) {
                 stays.readBarrier().get();
-                change(stays, new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.at(addresses.get(1))));
+                addLearner(stays, NodeId.of(2), addresses.get(1));
                 leaves.readBarrier().get();
             }
             change(stays, new MembershipStep.Remove(NodeId.of(2)));
