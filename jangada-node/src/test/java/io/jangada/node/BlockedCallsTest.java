@@ -229,11 +229,17 @@ class BlockedCallsTest {
     @Test
     void aNodeWhoseCallerBlocksItCanBeClosed() throws Exception {
         List<CompletableFuture<String>> all = new ArrayList<>();
+        CountDownLatch blocked = new CountDownLatch(1);
         applyTogether(3, () -> {
-            all.add(propose("a").thenApply(this::blockWith));
+            all.add(propose("a").thenApply(result -> {
+                blocked.countDown();
+                return blockWith(result);
+            }));
             all.add(propose("b"));
             all.add(node.propose(Group.bytes("c"), position -> block()));
         });
+        // A node that is closed before this point does not start the batch.
+        assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
         CompletableFuture<String> last = propose("d");
         node.onStatusChange(status -> block());
         node.close(Duration.ofSeconds(1));
