@@ -1,57 +1,96 @@
 package io.jangada.kv.engine;
 
-/** A stable merge sort for entries of a {@link KeyList}. The JDK cannot sort integers with a comparator. */
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+
+/**
+ * Sorts entries of a {@link KeyList} by key and then by entry.
+ *
+ * <p>Comparing two keys costs cache misses. So each entry is packed into a number with the first bytes in which the
+ * keys differ, and the numbers are sorted. Entries with the same bytes are sorted again by their next bytes.
+ */
 final class EntrySort {
+    private static final int HEAD_BYTES = Integer.BYTES;
+
+    /** Enough for each buffer: it has less than 2 GiB, and a change has at least 8 bytes. */
+    private static final int ENTRY_BITS = 28;
+
+    private static final int LENGTH_BITS = 3;
+
+    /** The length of a head after which the key continues. */
+    private static final int CONTINUES = HEAD_BYTES + 1;
+
+    /** Positions whose keys have a common prefix of at least this length. */
+    private record Group(int from, int to, int sharedBytes) {}
+
     private final KeyList keys;
-    private final int[] entries;
-    private final int[] left;
-    private final int first;
 
-    /** For each key, the eight bytes after the prefix that all share. They decide most comparisons. */
-    private final long[] heads;
+    /** For each position, from the highest bits: the head, its length and the entry. */
+    private final long[] packed;
 
-    /** Prepares to sort an array that contains the last entries of the list in any order. */
-    EntrySort(KeyList keys, int[] entries) {
+    private final Deque<Group> unsorted = new ArrayDeque<>();
+
+    private EntrySort(KeyList keys, int size) {
         this.keys = keys;
-        this.entries = entries;
-        this.left = new int[entries.length];
-        this.first = keys.size() - entries.length;
-        this.heads = new long[entries.length];
-        int shared = Integer.MAX_VALUE;
-        for (int i = 0; i < heads.length; i++) {
-            shared = Math.min(shared, keys.sharedBytes(first, first + i));
-        }
-        for (int i = 0; i < heads.length; i++) {
-            heads[i] = keys.longAt(first + i, shared);
-        }
+        this.packed = new long[size];
     }
 
-    void sort() {
-        for (int width = 1; width < entries.length; width *= 2) {
-            for (int middle = width; middle < entries.length; middle += 2 * width) {
-                merge(middle - width, middle, Math.min(middle + width, entries.length));
+    /** Returns the entries from {@code first} on in order. */
+    static int[] sort(KeyList keys, int first) {
+        EntrySort sort = new EntrySort(keys, keys.size() - first);
+        Arrays.setAll(sort.packed, position -> (long) first + position);
+        if (sort.packed.length > 1) {
+            sort.unsorted.push(new Group(0, sort.packed.length, 0));
+        }
+        while (!sort.unsorted.isEmpty()) {
+            sort.sort(sort.unsorted.pop());
+        }
+        int[] entries = new int[sort.packed.length];
+        Arrays.setAll(entries, sort::entryAt);
+        return entries;
+    }
+
+    private void sort(Group group) {
+        int offset = sharedBytes(group);
+        for (int i = group.from(); i < group.to(); i++) {
+            packed[i] = pack(entryAt(i), offset);
+        }
+        Arrays.sort(packed, group.from(), group.to());
+        int start = group.from();
+        for (int next = start + 1; next <= group.to(); next++) {
+            if (next == group.to() || headAt(next) != headAt(start)) {
+                if (next - start > 1 && lengthAt(start) == CONTINUES) {
+                    unsorted.push(new Group(start, next, offset + HEAD_BYTES));
+                }
+                start = next;
             }
         }
     }
 
-    /** Merges two adjacent sorted parts, of which none is empty. */
-    void merge(int from, int middle, int to) {
-        if (inOrder(entries[middle - 1], entries[middle])) {
-            return;
+    private int sharedBytes(Group group) {
+        int first = entryAt(group.from());
+        int shared = keys.length(first);
+        for (int i = group.from() + 1; i < group.to() && shared > group.sharedBytes(); i++) {
+            shared = keys.sharedBytes(first, entryAt(i), group.sharedBytes(), shared);
         }
-        int length = middle - from;
-        System.arraycopy(entries, from, left, 0, length);
-        int taken = 0;
-        int right = middle;
-        int target = from;
-        while (taken < length && right < to) {
-            entries[target++] = inOrder(left[taken], entries[right]) ? left[taken++] : entries[right++];
-        }
-        System.arraycopy(left, taken, entries, target, length - taken);
+        return shared;
     }
 
-    private boolean inOrder(int one, int other) {
-        int order = Long.compareUnsigned(heads[one - first], heads[other - first]);
-        return order == 0 ? keys.compare(one, other) <= 0 : order < 0;
+    private long pack(int entry, int offset) {
+        long head = Integer.toUnsignedLong(keys.intAt(entry, offset));
+        return (head << LENGTH_BITS | Math.min(keys.length(entry) - offset, CONTINUES)) << ENTRY_BITS | entry;
+    }
+
+    private int entryAt(int position) {
+        return (int) packed[position] & ((1 << ENTRY_BITS) - 1);
+    }
+
+    private long headAt(int position) {
+        return packed[position] >>> ENTRY_BITS;
+    }
+
+    private long lengthAt(int position) {
+        return headAt(position) & ((1 << LENGTH_BITS) - 1);
     }
 }

@@ -60,17 +60,28 @@ final class KeyList {
         return Arrays.copyOfRange(bytes, starts[entry], starts[entry + 1]);
     }
 
-    /** Returns the length of the common prefix of two keys. */
-    int sharedBytes(int entry, int other) {
-        int shared = Arrays.mismatch(bytes, starts[entry], starts[entry + 1], bytes, starts[other], starts[other + 1]);
-        return shared >= 0 ? shared : starts[entry + 1] - starts[entry];
+    int length(int entry) {
+        return starts[entry + 1] - starts[entry];
     }
 
-    /** Returns eight bytes of a key, big-endian, with zeros after its end. */
-    long longAt(int entry, int offset) {
-        long number = 0;
+    /**
+     * Returns the length of the common prefix of two keys.
+     *
+     * @param least a length that the keys are known to share
+     * @param most the limit of the result; at most the length of the first key
+     */
+    int sharedBytes(int entry, int other, int least, int most) {
+        int end = Math.min(most, length(other));
+        int shared = Arrays.mismatch(
+                bytes, starts[entry] + least, starts[entry] + end, bytes, starts[other] + least, starts[other] + end);
+        return shared >= 0 ? least + shared : end;
+    }
+
+    /** Returns four bytes of a key, big-endian, with zeros after its end. */
+    int intAt(int entry, int offset) {
+        int number = 0;
         int from = starts[entry] + offset;
-        for (int at = from; at < from + Long.BYTES; at++) {
+        for (int at = from; at < from + Integer.BYTES; at++) {
             number = number << 8 | (at < starts[entry + 1] ? bytes[at] & 0xFF : 0);
         }
         return number;

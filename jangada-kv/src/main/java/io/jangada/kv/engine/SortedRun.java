@@ -14,19 +14,23 @@ final class SortedRun {
 
     /** Sorts the entries from {@code first} on. */
     static SortedRun of(KeyList keys, int first) {
-        int[] entries = new int[keys.size() - first];
-        for (int i = 0; i < entries.length; i++) {
-            entries[i] = first + i;
-        }
-        new EntrySort(keys, entries).sort();
-        return new SortedRun(keys.prefix(), entries);
+        return new SortedRun(keys.prefix(), EntrySort.sort(keys, first));
     }
 
-    /** Returns one run with the entries of this one and of the one that follows it. */
+    /** Returns one run with the entries of this one and of the one that follows it. Neither may be empty. */
     SortedRun followedBy(SortedRun next) {
         int[] both = Arrays.copyOf(entries, size() + next.size());
-        System.arraycopy(next.entries, 0, both, size(), next.size());
-        new EntrySort(next.keys, both).merge(0, size(), both.length);
+        // Events are appended in key order.
+        int left = next.keys.compare(entries[size() - 1], next.entries[0]) <= 0 ? size() : 0;
+        int right = 0;
+        while (left < size() && right < next.size()) {
+            int target = left + right;
+            both[target] = next.keys.compare(entries[left], next.entries[right]) <= 0
+                    ? entries[left++]
+                    : next.entries[right++];
+        }
+        System.arraycopy(entries, left, both, left + right, size() - left);
+        System.arraycopy(next.entries, right, both, size() + right, next.size() - right);
         return new SortedRun(next.keys, both);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -11,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeyIndexTest {
-    /** The keys consist of 00 and FF, so that many are equal or differ only in their length or after eight bytes. */
+    /** The keys consist of 00 and FF, so that many are equal or differ only in their length or after many bytes. */
     @Test
     void keysAreSortedStablyWheneverReadersAskForRuns() {
         for (long seed = 0; seed < 50; seed++) {
@@ -40,5 +41,24 @@ class KeyIndexTest {
                             .sorted(byKey)
                             .toList());
         }
+    }
+
+    /** Each pass of the sort separates only the shortest keys from the others. */
+    @Test
+    void keysThatArePrefixesOfEachOtherAreSortedByLength() {
+        List<Integer> lengths =
+                new ArrayList<>(IntStream.range(0, 3_000).boxed().toList());
+        Collections.shuffle(lengths, new Random(1));
+        KeyIndex index = new KeyIndex();
+        for (int address = 0; address < lengths.size(); address++) {
+            index.add(new byte[lengths.get(address)], address);
+        }
+
+        SortedRun run = index.sortAll();
+
+        assertThat(IntStream.range(0, run.size()).map(position -> run.keyAt(position).length))
+                .isSorted()
+                .doesNotHaveDuplicates()
+                .hasSameSizeAs(lengths);
     }
 }
