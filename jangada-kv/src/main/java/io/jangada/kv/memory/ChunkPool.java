@@ -16,6 +16,7 @@ public final class ChunkPool {
     /** Holds the largest value that a server accepts by default. */
     private static final int CHUNK_BYTES = 2 << 20;
 
+    private static final int MOST_CHUNKS_AT_ONCE = 8;
     private static final long MAX_BYTES = 128L << 20;
 
     /** The write buffers of all stores in this JVM. */
@@ -91,13 +92,24 @@ public final class ChunkPool {
             return null;
         }
         try {
-            ByteBuffer chunk = free.isEmpty() ? ByteBuffer.allocateDirect(chunkBytes) : free.pop();
+            if (free.isEmpty()) {
+                allocate();
+            }
             used++;
-            return chunk;
+            return free.pop();
         } catch (OutOfMemoryError e) {
             // The application uses the direct memory. Each further attempt would wait for a garbage collection.
             capacity = used;
             return null;
+        }
+    }
+
+    /** Allocates several chunks together, because only aligned ranges of 2 MiB can become huge pages. */
+    private void allocate() {
+        int count = Math.max(1, Math.min(Math.min(used, MOST_CHUNKS_AT_ONCE), capacity - used));
+        ByteBuffer block = ByteBuffer.allocateDirect(count * chunkBytes);
+        for (int i = 0; i < count; i++) {
+            free.add(block.slice(i * chunkBytes, chunkBytes));
         }
     }
 
