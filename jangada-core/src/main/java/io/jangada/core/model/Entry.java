@@ -17,11 +17,15 @@ public final class Entry {
     private final EntryType type;
     private final byte[] payload;
 
+    /** The length of the payload is in another cache line, which most readers of the weight do not need. */
+    private final int weight;
+
     public Entry(long index, long term, EntryType type, byte[] payload) {
         this.index = index;
         this.term = term;
         this.type = Objects.requireNonNull(type);
         this.payload = Objects.requireNonNull(payload);
+        this.weight = weightOf(payload.length);
     }
 
     public static Entry noOp(long index, long term) {
@@ -71,7 +75,7 @@ public final class Entry {
 
     /** Returns the size that counts against limits, in bytes: the payload and a fixed overhead. */
     public int weight() {
-        return weightOf(payload.length);
+        return weight;
     }
 
     /** Returns the {@link #weight} of an entry with a payload of this size. */
