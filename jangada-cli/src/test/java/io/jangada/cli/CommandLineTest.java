@@ -7,6 +7,7 @@ import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.command.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -299,6 +300,9 @@ class CommandLineTest {
         try (Socket client = web.accept()) {
             assertThat(client.getInputStream().read()).isPositive();
             client.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            // Closing with unread input resets the connection, and the client may then miss the answer.
+            client.shutdownOutput();
+            client.getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
