@@ -17,4 +17,14 @@ final class NodeProcessTest {
             assertThatIOException().isThrownBy(() -> node.ask("leads")).withMessageContaining("NoSuchOption");
         }
     }
+
+    @Test
+    void aNodeWithoutMemoryEndsAndReportsThat(@TempDir Path folder) throws Exception {
+        try (Cluster cluster = Cluster.start(Library.JANGADA.command(64), 1, folder)) {
+            assertThatIOException()
+                    .isThrownBy(() -> cluster.run(Load.closed(1, 128 << 20, 1)))
+                    .withMessageContaining("a node has ended")
+                    .withMessageContaining("Terminating due to java.lang.OutOfMemoryError");
+        }
+    }
 }
