@@ -120,7 +120,7 @@ final class DocumentationTest {
     /** The pages for users of other libraries name types and members of ours in the column "Jangada". */
     @Test
     void theApiHasTheNamesInComparisons() {
-        String api = String.join("\n", PublicApi.ofTheLibrary()).replace('$', '.');
+        String api = String.join("\n", PublicApi.ofPublishedModules()).replace('$', '.');
         List<String> missing = new ArrayList<>();
         int found = 0;
         for (String page : List.of("docs/coming-from.md", "docs/parity.md")) {

@@ -1,5 +1,7 @@
 package io.jangada.verify.library;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.jangada.verify.SourceTree;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -10,7 +12,6 @@ import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lists what programs can use of the exported packages of the library: types, supertypes, fields, constructors and
- * methods. Each line starts with the name of the type.
+ * Lists what programs can use of the exported packages of the published modules: types, supertypes, fields,
+ * constructors and methods. Each line starts with the name of the type.
  */
 final class PublicApi {
     /** Follows the name of a type that classes of users may extend or implement. */
@@ -28,8 +29,7 @@ final class PublicApi {
     /** Stands between such a type and a method without a body, which those classes must have. */
     static final String ABSTRACT = " must implement ";
 
-    private static final List<String> MODULES = List.of(
-            "core", "api", "node", "storage", "transport", "session", "bundle", "testkit", "micrometer", "remote");
+    private static final String GENERATED_MODULE = "jangada-etcd-proto";
     /** An export without {@code to}, that is, to all modules. */
     private static final Pattern EXPORT = Pattern.compile("exports ([\\w.]+);");
 
@@ -39,13 +39,20 @@ final class PublicApi {
 
     private PublicApi() {}
 
-    static Set<String> ofTheLibrary() {
+    static Set<String> ofPublishedModules() {
         PublicApi api = new PublicApi();
-        for (String module : MODULES) {
-            Path sources = SourceTree.root().resolve("jangada-" + module + "/src/main/java");
-            EXPORT.matcher(SourceTree.read(sources.resolve("module-info.java")))
-                    .results()
-                    .forEach(export -> api.addPackage(sources, export.group(1)));
+        for (Path descriptor : SourceTree.files("module-info.java")) {
+            Path module = SourceTree.root()
+                    .resolve(SourceTree.root().relativize(descriptor).getName(0));
+            if (!SourceTree.read(module.resolve("pom.xml")).contains("<maven.deploy.skip>true")) {
+                EXPORT.matcher(SourceTree.read(descriptor)).results().forEach(export -> {
+                    if (module.endsWith(GENERATED_MODULE)) {
+                        api.addGeneratedPackage(export.group(1));
+                    } else {
+                        api.addPackage(module.resolve("src/main/java"), export.group(1));
+                    }
+                });
+            }
         }
         return api.lines;
     }
@@ -57,11 +64,26 @@ final class PublicApi {
     }
 
     private void addPackage(Path sources, String name) {
-        String[] files = sources.resolve(name.replace('.', '/')).toFile().list();
-        for (String file : Objects.requireNonNull(files, name)) {
-            if (file.endsWith(".java") && !file.equals("package-info.java")) {
+        Path folder = sources.resolve(name.replace('.', '/'));
+        for (String file : Objects.requireNonNull(folder.toFile().list(), name)) {
+            // Hidden classes are not loaded, because those of the starter need Spring.
+            if (file.endsWith(".java") && SourceTree.read(folder.resolve(file)).contains("\npublic ")) {
                 addType(load(name + "." + file.replace(".java", "")));
             }
+        }
+    }
+
+    /**
+     * Adds the fields of messages, the calls of services and the constants of enums. The generator derives all other
+     * members from these.
+     */
+    private void addGeneratedPackage(String name) {
+        for (JavaClass each : new ClassFileImporter().importPackages(name)) {
+            Class<?> type = load(each.getName());
+            if (type.isInterface()) {
+                members(new Method[0], type.getDeclaredMethods()).forEach(method -> add(type, signature(method)));
+            }
+            each.getEnumConstants().forEach(constant -> add(type, "." + constant.name() + ": static"));
         }
     }
 
@@ -91,7 +113,9 @@ final class PublicApi {
                 .forEach(constructor -> add(
                         type,
                         "(" + parameters(constructor) + ")" + modifiers(constructor) + checkedExceptions(constructor)));
-        members(type.getMethods(), type.getDeclaredMethods()).forEach(method -> addMethod(type, method));
+        // Only subclasses can use protected methods. The hidden methods of a final class may need absent libraries.
+        Method[] declared = Modifier.isFinal(type.getModifiers()) ? new Method[0] : type.getDeclaredMethods();
+        members(type.getMethods(), declared).forEach(method -> addMethod(type, method));
         for (Class<?> nested : type.getDeclaredClasses()) {
             addType(nested);
         }
@@ -101,13 +125,19 @@ final class PublicApi {
         if (method.isBridge() || OF_EVERY_OBJECT.contains(method.getName())) {
             return;
         }
-        String call = method.getName() + "(" + parameters(method) + ")";
-        add(
-                type,
-                "." + call + modifiers(method) + " " + name(method.getGenericReturnType()) + checkedExceptions(method));
+        add(type, signature(method));
         if (Modifier.isAbstract(method.getModifiers()) && extendable(type)) {
-            add(type, ABSTRACT + call);
+            add(type, ABSTRACT + call(method));
         }
+    }
+
+    private static String signature(Method method) {
+        return "." + call(method) + modifiers(method) + " " + name(method.getGenericReturnType())
+                + checkedExceptions(method);
+    }
+
+    private static String call(Method method) {
+        return method.getName() + "(" + parameters(method) + ")";
     }
 
     private void add(Class<?> type, String line) {

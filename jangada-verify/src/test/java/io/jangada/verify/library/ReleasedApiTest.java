@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the API of the library with the released one, which programs of users need. */
+/** Compares the API of the published modules with the released one, which programs of users need. */
 final class ReleasedApiTest {
     private static final Path RELEASED = SourceTree.root().resolve("config/released-api.txt");
 
     @Test
     void theReleasedApiStillExists() throws IOException {
-        Set<String> current = PublicApi.ofTheLibrary();
+        Set<String> current = PublicApi.ofPublishedModules();
         // A release copies this file to RELEASED, as CONTRIBUTING.md describes.
         Files.write(Files.createDirectories(Path.of("target")).resolve("api.txt"), current);
         assertThat(breaks(Set.copyOf(Files.readAllLines(RELEASED)), current))
