@@ -7,6 +7,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,7 @@ final class HostHeartbeats implements Worker, MessageReceiver {
 
     private volatile Set<NodeId> members = Set.of();
     private Map<GroupId, GroupRow> table = Map.of();
+    private List<GroupId> withoutLeader = List.of();
     private long version;
     private long nextNanos;
 
@@ -61,14 +63,18 @@ final class HostHeartbeats implements Worker, MessageReceiver {
             nextNanos = nowNanos + timing.heartbeatIntervalNanos();
             if (groups.takeChange()) {
                 table = groups.table();
+                withoutLeader = table.entrySet().stream()
+                        .filter(row -> row.getValue().leader().isNone())
+                        .map(Map.Entry::getKey)
+                        .toList();
                 version++;
             }
             boolean alive = groups.loopsRun(nowNanos);
             members.stream().filter(id -> !id.equals(self)).forEach(this::add);
             peers.forEach((id, peer) -> {
                 peer.expire(timing.electionTimeoutMinNanos(), nowNanos);
-                // Other hosts get only acknowledgements, so that two former peers do not keep each other connected.
-                if (alive && (members.contains(id) || peer.awaitsAnswer())) {
+                // Other hosts get heartbeats only on demand, so that two former peers do not keep each other connected.
+                if (alive && (members.contains(id) || peer.awaitsAnswer() || leadsWaitingNode(id, peer))) {
                     transport.send(
                             SharedTransport.HOST_GROUP,
                             peer.next(version, table).toMessage(self, id));
@@ -78,6 +84,16 @@ final class HostHeartbeats implements Worker, MessageReceiver {
             });
         }
         return nextNanos;
+    }
+
+    /**
+     * Returns whether a host leads a group whose node on this host knows no leader. That node may not know the leader
+     * as a member yet, and an idle leader sends it nothing until a heartbeat reports it.
+     */
+    private boolean leadsWaitingNode(NodeId host, PeerHost peer) {
+        return withoutLeader.stream()
+                .map(peer::row)
+                .anyMatch(row -> row != null && row.leader().equals(host));
     }
 
     @Override

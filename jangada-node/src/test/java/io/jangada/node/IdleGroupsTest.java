@@ -196,6 +196,19 @@ class IdleGroupsTest {
         assertThat(hosts.node(other(leader), 1).status().removed()).isTrue();
     }
 
+    @Test
+    void aMemberCatchesUpIfItsNodeStartsLateOnARunningHost() {
+        long leader = startIdle();
+        hosts.start(4, GROUPS + 1);
+        change(leader, new MembershipStep.AddLearner(NodeId.of(4), MemberInfo.UNKNOWN));
+        hosts.pass(3_000);
+
+        hosts.start(4, 1);
+        hosts.pass(400);
+        assertThat(hosts.node(4, 1).status().appliedIndex())
+                .isEqualTo(hosts.node(leader, 1).status().appliedIndex());
+    }
+
     private void change(long host, MembershipStep step) {
         CompletableFuture<?> done =
                 hosts.node(host, 1).changeMembership(MembershipChange.of(step), Duration.ofSeconds(5));
