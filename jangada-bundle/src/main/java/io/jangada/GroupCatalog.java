@@ -26,8 +26,7 @@ import java.util.TreeMap;
  * The catalog detects it: it has the incarnation of each group's log, and keeps the ids of removed groups. Thread-safe.
  */
 final class GroupCatalog implements Closeable {
-    private static final LogOptions OPTIONS =
-            new LogOptions(256 << 10, 4 << 10, 0, LogOptions.DEFAULT.folderIds(), Runnable::run, 0);
+    private static final int MAX_SEGMENT_BYTES = 256 << 10;
     private static final long REMOVED = 0;
     private static final long TERM = 1;
 
@@ -42,8 +41,10 @@ final class GroupCatalog implements Closeable {
         this.log = log;
     }
 
-    static GroupCatalog open(Disk disk, LogIdentity owner, Resources opened) throws IOException {
-        GroupCatalog catalog = new GroupCatalog(SegmentedLog.open(disk, owner, OPTIONS));
+    static GroupCatalog open(Disk disk, LogIdentity owner, LogOptions ofGroups, Resources opened) throws IOException {
+        int segmentBytes = Math.min(ofGroups.segmentBytes(), MAX_SEGMENT_BYTES);
+        LogOptions options = new LogOptions(segmentBytes, 4 << 10, 0, ofGroups.folderIds(), Runnable::run, 0);
+        GroupCatalog catalog = new GroupCatalog(SegmentedLog.open(disk, owner, options));
         opened.add(catalog);
         catalog.load(disk.location());
         return catalog;

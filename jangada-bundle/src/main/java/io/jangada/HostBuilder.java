@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
-import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
@@ -31,6 +30,7 @@ public final class HostBuilder {
     private WorkerPool.Sizes threads =
             new WorkerPool.Sizes(Math.max(2, Runtime.getRuntime().availableProcessors()), 8, 4);
     private @Nullable HostFolder folder;
+    private @Nullable HostEnvironment customEnvironment;
 
     HostBuilder() {}
 
@@ -119,6 +119,15 @@ public final class HostBuilder {
     }
 
     /**
+     * Replaces the folder, the threads, the clock and the random numbers, for a simulator. {@link #directory},
+     * {@link #inMemory} and {@link #threads} then have no effect. The host closes the environment.
+     */
+    public HostBuilder environment(HostEnvironment value) {
+        customEnvironment = requireNonNull(value, "value");
+        return this;
+    }
+
+    /**
      * Opens the folder and listens for other hosts. Starts no group.
      *
      * @throws IOException if the folder or the address cannot be used. The message says why and what to do
@@ -126,23 +135,20 @@ public final class HostBuilder {
      */
     public RaftHost start() throws IOException {
         NodeId self = endpoint.self();
-        HostFolder data = folder;
-        if (data == null) {
-            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
-        }
+        HostEnvironment environment = customEnvironment == null ? systemEnvironment(self) : customEnvironment;
         Resources opened = new Resources();
+        opened.add(environment::close);
         try {
+            LogOptions logs = logOptions(environment);
             GroupCatalog catalog =
-                    GroupCatalog.open(data.openCatalog(), new LogIdentity(endpoint.cluster, self), opened);
+                    GroupCatalog.open(environment.openCatalog(), new LogIdentity(endpoint.cluster, self), logs, opened);
             // A crash may have interrupted a removal.
             for (GroupId removed : catalog.removed()) {
-                data.delete(removed);
+                environment.delete(removed);
             }
-            WorkerPool pool = WorkerPool.start("jangada-" + self, threads);
-            opened.add(pool::close);
             Transport transport = endpoint.open(defaults, catalog.incarnation());
             opened.add(transport::close);
-            SharedTransport shared = SharedTransport.start(self, transport, defaults.timing, pool, Clock.SYSTEM);
+            SharedTransport shared = environment.share(self, transport, defaults.timing);
             opened.add(shared::close);
             return new RaftHost(
                     new HostParts(
@@ -152,15 +158,31 @@ public final class HostBuilder {
                             endpoint.addressReader,
                             defaults.timing,
                             defaults.limits,
-                            logOptions,
-                            data,
+                            logs,
+                            environment,
                             catalog,
-                            shared,
-                            pool),
+                            shared),
                     opened);
         } catch (Throwable e) {
             opened.closeAfter(e);
             throw e;
         }
+    }
+
+    private HostEnvironment systemEnvironment(NodeId self) {
+        if (folder == null) {
+            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
+        }
+        return new SystemEnvironment(folder, WorkerPool.start("jangada-" + self, threads));
+    }
+
+    private LogOptions logOptions(HostEnvironment environment) {
+        return new LogOptions(
+                logOptions.segmentBytes(),
+                logOptions.writeBufferBytes(),
+                logOptions.spareSegments(),
+                environment::newIncarnation,
+                logOptions.preparer(),
+                logOptions.reserveBytes());
     }
 }

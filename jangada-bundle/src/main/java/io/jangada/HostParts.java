@@ -5,7 +5,6 @@ import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SharedTransport;
-import io.jangada.node.WorkerPool;
 import io.jangada.storage.LogOptions;
 import io.jangada.transport.AddressReader;
 
@@ -18,10 +17,9 @@ record HostParts(
         Timing timing,
         Limits limits,
         LogOptions logOptions,
-        HostFolder folder,
+        HostEnvironment environment,
         GroupCatalog catalog,
-        SharedTransport transport,
-        WorkerPool pool) {
+        SharedTransport transport) {
     /** Returns the default settings of a group. */
     NodeSettings nodeSettings() {
         NodeSettings settings = NodeSettings.forManyGroups();
@@ -34,7 +32,7 @@ record HostParts(
     /** Returns the default stores of a group. */
     StoreSettings storeSettings() {
         StoreSettings stores = new StoreSettings();
-        stores.use(owner -> folder.open(owner.group()));
+        stores.use(owner -> environment.open(owner.group()));
         stores.logOptions = logOptions;
         return stores;
     }

@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.node.LocalNode;
@@ -20,6 +21,16 @@ record HostSite(HostParts host, GroupId group) implements Site {
     }
 
     @Override
+    public Clock clock() {
+        return host.environment().clock();
+    }
+
+    @Override
+    public long newSeed() {
+        return host.environment().newSeed();
+    }
+
+    @Override
     public Connection connect(NodeSettings settings, Storage log) throws IOException {
         host.catalog().admit(group, log.incarnation());
         return new Connection(host.transport().forGroup(group), host.catalog().incarnation());
@@ -27,6 +38,6 @@ record HostSite(HostParts host, GroupId group) implements Site {
 
     @Override
     public void start(LocalNode<?> node, Transport transport, Resources opened) {
-        node.start(host.pool());
+        host.environment().start(node);
     }
 }

@@ -1,10 +1,8 @@
 package io.jangada;
 
 import io.jangada.api.StateMachine;
-import io.jangada.api.spi.Clock;
 import io.jangada.node.LocalNode;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.Set;
 
 /** Opens the parts of a node and starts it. If a step fails, everything that was opened is closed. */
@@ -25,9 +23,9 @@ final class NodeStart {
             services.add(connection.transport()::close);
             LocalNode<R> node = LocalNode.assemble(
                     settings.nodeConfig(owner, connection.incarnation()),
-                    new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), Clock.SYSTEM),
+                    new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock()),
                     stateMachine,
-                    new SecureRandom().nextLong());
+                    site.newSeed());
             onFailure.add(node::close);
             settings.warnIfMembersDiffer(node.status().raft().membership());
             MemberAddresses reached =

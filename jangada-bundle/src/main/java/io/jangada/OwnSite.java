@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.node.LocalNode;
@@ -8,6 +9,7 @@ import io.jangada.node.WorkerPool;
 import io.jangada.transport.AddressReader;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,16 @@ record OwnSite(Endpoint endpoint, @Nullable Executor executor) implements Site {
     @Override
     public AddressReader addressReader() {
         return endpoint.addressReader;
+    }
+
+    @Override
+    public Clock clock() {
+        return Clock.SYSTEM;
+    }
+
+    @Override
+    public long newSeed() {
+        return new SecureRandom().nextLong();
     }
 
     @Override

@@ -150,7 +150,7 @@ public final class RaftHost implements AutoCloseable {
                 node.close();
             }
             parts.catalog().remove(group);
-            parts.folder().delete(group);
+            parts.environment().delete(group);
             return true;
         } finally {
             endChange(group);
@@ -181,7 +181,7 @@ public final class RaftHost implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (parts.pool().ownsCurrentThread()) {
+        if (parts.environment().ownsCurrentThread()) {
             throw new IllegalStateException("close() cannot be called in a callback, because it waits for the threads"
                     + " of the host, and this is one of them; call it on another thread");
         }

@@ -1,12 +1,13 @@
 package io.jangada;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.node.LocalNode;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
 
-/** Provides the identity, the connections and the threads of a node. */
+/** Provides the identity, the connections, the clock and the threads of a node. */
 interface Site {
     /** The transport of a node, and the incarnation that it reports to the peers. */
     record Connection(Transport transport, long incarnation) {}
@@ -14,6 +15,11 @@ interface Site {
     StoreOwner owner();
 
     AddressReader addressReader();
+
+    Clock clock();
+
+    /** Returns the seed for the random timeouts of a node that starts. */
+    long newSeed();
 
     /** Connects the node that has this log. The node closes the transport. */
     Connection connect(NodeSettings settings, Storage log) throws IOException;

@@ -29,7 +29,7 @@ public final class SharedTransport implements AutoCloseable {
     final HostMembers members;
     private volatile List<WorkerRunner> runners = List.of();
 
-    SharedTransport(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
+    private SharedTransport(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
         this.transport = transport;
         this.groups = new HostedGroups(clock.nanoTime());
         this.heartbeats = new HostHeartbeats(self, transport, timing, clock, groups, seed);
@@ -42,18 +42,28 @@ public final class SharedTransport implements AutoCloseable {
 
     /** Starts the heartbeats. All nodes must have this identity, timing, pool and clock. */
     public static SharedTransport start(NodeId self, Transport transport, Timing timing, WorkerPool pool, Clock clock) {
-        SharedTransport shared = new SharedTransport(
-                requireNonNull(self, "self"),
-                transport,
-                requireNonNull(timing, "timing"),
-                clock,
-                new SecureRandom().nextLong());
+        SharedTransport shared = assemble(self, transport, timing, clock, new SecureRandom().nextLong());
         // The heartbeats have their own thread. If they waited for busy groups, all idle groups would start elections.
         shared.runners = List.of(
                 pool.runnerFor(shared.groups, WorkerPool.Kind.LOOP, clock),
                 new WorkerThread(shared.heartbeats, clock, "jangada-" + self + "-heartbeats"));
         shared.runners.forEach(WorkerRunner::start);
         return shared;
+    }
+
+    /**
+     * Creates a shared transport without threads, for a simulator that calls the {@link #workers} itself.
+     *
+     * @param seed must differ between runs
+     */
+    public static SharedTransport assemble(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
+        return new SharedTransport(
+                requireNonNull(self, "self"), transport, requireNonNull(timing, "timing"), clock, seed);
+    }
+
+    /** Returns the workers that send the heartbeats and check the groups. */
+    public List<Worker> workers() {
+        return List.of(heartbeats, groups);
     }
 
     /** Returns the transport for the node of a group. Close it after the node, and before the group starts again. */

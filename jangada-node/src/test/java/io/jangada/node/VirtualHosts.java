@@ -84,10 +84,9 @@ final class VirtualHosts {
     }
 
     private SharedTransport startHost(long host) {
-        SharedTransport shared =
-                new SharedTransport(NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos, random.nextLong());
-        tasks.add(new Task(new Place(host, 0), shared.heartbeats));
-        tasks.add(new Task(new Place(host, 0), shared.groups));
+        SharedTransport shared = SharedTransport.assemble(
+                NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos, random.nextLong());
+        shared.workers().forEach(worker -> tasks.add(new Task(new Place(host, 0), worker)));
         return shared;
     }
 
