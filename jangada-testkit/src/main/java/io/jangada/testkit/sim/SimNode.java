@@ -107,7 +107,7 @@ final class SimNode {
     /** Returns the node for clients; null while it is stopped. */
     @Nullable
     RaftNode<Long> reachable() {
-        return process == null ? null : process.node();
+        return process == null ? null : world.stats().coverage().recording(process.node());
     }
 
     SimStateMachine stateMachine() {
@@ -185,6 +185,7 @@ final class SimNode {
     }
 
     private void launch(Machine machine, Pause pause) {
+        world.stats().coverage().configured(machine.config());
         SimProcess started;
         try {
             started = factory.start(machine);

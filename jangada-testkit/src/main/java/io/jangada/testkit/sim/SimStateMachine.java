@@ -3,6 +3,7 @@ package io.jangada.testkit.sim;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.core.config.RaftConfig;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.Digest;
@@ -31,6 +32,7 @@ final class SimStateMachine implements StateMachine<Long> {
 
     private final NodeId node;
     private final SafetyChecks checks;
+    private final Coverage coverage;
     private final int ballastBytes;
     private final TreeMap<Integer, Long> registers = new TreeMap<>();
     private BitSet serials = new BitSet();
@@ -40,6 +42,7 @@ final class SimStateMachine implements StateMachine<Long> {
     SimStateMachine(NodeId node, SimWorld world) {
         this.node = node;
         this.checks = world.checks();
+        this.coverage = world.stats().coverage();
         this.ballastBytes = world.plan().operations().ballastBytes();
     }
 
@@ -52,6 +55,14 @@ final class SimStateMachine implements StateMachine<Long> {
         lastIndex = index;
         checks.applied(node, Entry.command(index, term, command), decoded.serial(), digest);
         return index;
+    }
+
+    /** Returns true for every fourth command, so that a nearly full disk accepts some commands and rejects others. */
+    @Override
+    public boolean freesSpace(byte[] command) {
+        boolean frees = SimCommand.decode(command).serial() % 4 == 0;
+        coverage.used(RaftConfig.class, "freesSpace", frees);
+        return frees;
     }
 
     @Override

@@ -8,6 +8,7 @@ public final class SimStats {
     private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     private final Map<Deed, Long> deeds = new EnumMap<>(Deed.class);
     private final Map<Harm, Long> harms = new EnumMap<>(Harm.class);
+    private final Coverage coverage = new Coverage();
     private long runs;
     private long virtualNanos;
     private long events;
@@ -73,6 +74,7 @@ public final class SimStats {
         other.faults.forEach((fault, count) -> faults.merge(fault, count, Long::sum));
         other.deeds.forEach((deed, count) -> deeds.merge(deed, count, Long::sum));
         other.harms.forEach(this::harm);
+        coverage.add(other.coverage);
         runs += other.runs;
         virtualNanos += other.virtualNanos;
         events += other.events;
@@ -99,6 +101,11 @@ public final class SimStats {
     /** Returns how often this damage or effect has occurred. */
     public long count(Harm harm) {
         return harms.getOrDefault(harm, 0L);
+    }
+
+    /** Returns the methods and options that the simulations have exercised. */
+    public Coverage coverage() {
+        return coverage;
     }
 
     public long runs() {

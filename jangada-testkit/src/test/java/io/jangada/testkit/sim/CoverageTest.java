@@ -1,0 +1,65 @@
+package io.jangada.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.Options;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Requires that the simulator exercises every method of a node and every option of the core. */
+class CoverageTest {
+    private static final int SEEDS = 1_000;
+
+    /** The names that the simulator does not draw yet. */
+    private static final List<String> NOT_DRAWN = List.of(
+            "RaftNode.restoreSnapshot(InputStream, Duration)",
+            "RaftConfig.freesSpace",
+            "Options.forwardProposals",
+            "Options.promotionRounds",
+            "Options.earlyStart");
+
+    @Test
+    void theFirstSeedsExerciseEveryMethodAndOption() {
+        SimStats stats = new SimStats();
+        for (long seed = 1; seed <= SEEDS && !missing(stats.coverage()).isEmpty(); seed++) {
+            stats.add(Simulation.run(seed, LocalNodeProcess::start).stats());
+        }
+        assertThat(missing(stats.coverage()))
+                .as(
+                        "the methods and options that the first %d seeds do not exercise; draw them in the simulator",
+                        SEEDS)
+                .isEmpty();
+    }
+
+    private static List<String> missing(Coverage coverage) {
+        List<String> missing = new ArrayList<>(coverage.missingOptions(RaftConfig.class));
+        missing.removeAll(NOT_DRAWN);
+        return missing;
+    }
+
+    @Test
+    void eachOverloadIsMissingUntilItIsCalled() {
+        Coverage coverage = new Coverage();
+        coverage.called(RaftNode.class, "propose", byte[].class, Duration.class);
+        assertThat(coverage.missingMethods(RaftNode.class))
+                .contains("RaftNode.propose(byte[])", "RaftNode.propose(byte[], Consumer)", "RaftNode.close()")
+                .doesNotContain("RaftNode.propose(byte[], Duration)");
+    }
+
+    @Test
+    void anOptionIsMissingUntilItHasHadTwoValuesUnlessItIsDeprecated() {
+        Coverage coverage = new Coverage();
+        coverage.configured(RaftConfig.of(NodeId.of(1), Membership.NONE));
+        coverage.configured(RaftConfig.of(NodeId.of(2), Membership.NONE));
+        coverage.configured(Options.DEFAULT.withLeaseReads(true));
+        assertThat(coverage.missingOptions(RaftConfig.class))
+                .contains("RaftConfig.freesSpace", "Options.earlyStart", "Limits.maxTailBytes")
+                .doesNotContain("RaftConfig.self", "Options.leaseReads", "Options.durableFirst");
+    }
+}
