@@ -111,6 +111,9 @@ public interface RaftNode<R> extends AutoCloseable {
      * <p>{@link #readBarrier} waits only for the first. Returns the index that the state machine has then applied at
      * least. This call writes nothing to the log and is always safe to retry.
      *
+     * <p>Call this after the node has become the leader and before you act on its state: a new leader may not have
+     * applied all committed commands yet.
+     *
      * @param timeout the time until the future fails
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */

@@ -54,9 +54,14 @@ final class Inbox<R> {
     /** The worker cannot continue, so the node fails. */
     record Failed(String what, Throwable cause) implements Report {}
 
-    private final Queue<Request.Propose<R>> proposals;
+    /** A command, the first command of a batch, or a barrier. They share a queue, which keeps their order. */
+    sealed interface Ordered<R> permits Request.Propose, Barrier {}
+
+    /** A read that also waits for all commands that were queued before it. */
+    record Barrier<R>(Request.Read<?> read) implements Ordered<R> {}
+
+    private final Queue<Ordered<R>> proposals;
     private final Queue<Request.Read<?>> reads;
-    private final Queue<Request.Read<?>> barriers = new MpscAtomicArrayQueue<>(MAX_OPERATIONS);
     private final Queue<Operation> operations = new MpscAtomicArrayQueue<>(MAX_OPERATIONS);
     private final Queue<Message> messages;
     private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(256);
@@ -95,7 +100,7 @@ final class Inbox<R> {
         return offerCommands(proposal, proposal.weight);
     }
 
-    private boolean offerCommands(Request.Propose<R> first, long weight) {
+    private boolean offerCommands(Ordered<R> first, long weight) {
         if (!proposals.offer(first)) {
             return false;
         }
@@ -145,11 +150,9 @@ final class Inbox<R> {
         batched.addAndGet(-size);
     }
 
-    /**
-     * Queues a read that also waits for all commands that were queued before it. Returns false if the queue is full.
-     */
+    /** Queues a {@link Barrier}. Returns false if the queue is full. */
     boolean offerBarrier(Request.Read<?> barrier) {
-        return offer(barriers, barrier);
+        return offerCommands(new Barrier<>(barrier), 0);
     }
 
     /** Returns false if the queue is full. */
@@ -229,17 +232,14 @@ final class Inbox<R> {
         return reports.poll();
     }
 
-    Request.@Nullable Propose<R> pollProposal() {
+    @Nullable
+    Ordered<R> pollProposal() {
         return proposals.poll();
     }
 
-    /** Returns the number of queued proposals, where a batch counts as one. */
+    /** Returns the number of queued proposals and barriers, where a batch counts as one. */
     int waitingProposals() {
         return proposals.size();
-    }
-
-    Request.@Nullable Read<?> pollBarrier() {
-        return barriers.poll();
     }
 
     Request.@Nullable Read<?> pollRead() {
@@ -266,7 +266,6 @@ final class Inbox<R> {
                 && reports.isEmpty()
                 && !hasDueCommands()
                 && reads.isEmpty()
-                && barriers.isEmpty()
                 && operations.isEmpty()
                 && !abortTransfer.get();
     }

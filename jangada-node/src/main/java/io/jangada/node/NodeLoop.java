@@ -167,6 +167,7 @@ final class NodeLoop<R> implements Worker {
         }
         long nowNanos = clock.nanoTime();
         intake.submit(executor.requests().expire(raftStatus, nowNanos));
+        intake.releaseBarriers();
         reports.turnEnded(raft, raftStatus, nowNanos);
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();

@@ -2,25 +2,40 @@ package io.jangada.node;
 
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The barriers that wait until earlier commands have ended. After that, a barrier is queued as a linearizable read, and
- * {@link OpenReads} has it.
+ * The barriers that wait until earlier commands are committed or have failed. After that, a barrier is queued as a
+ * linearizable read, and {@link OpenReads} has it.
  */
 final class OpenBarriers {
     private static final int MAX_OPEN = 1_024;
 
-    private final List<Request.Read<?>> open = new ArrayList<>();
+    private final OpenProposals<?> proposals;
+    /** In order of arrival, which is also the order in which they become ready. */
+    private final Queue<Request.Read<?>> open = new ArrayDeque<>();
 
-    boolean hasRoom() {
-        return open.size() < MAX_OPEN;
+    OpenBarriers(OpenProposals<?> proposals) {
+        this.proposals = proposals;
     }
 
-    void add(Request.Read<?> barrier) {
-        open.add(barrier);
+    /** Adds a barrier that waits for the commands with earlier ids, or rejects it if too many wait. */
+    void add(long id, Request.Read<?> barrier) {
+        if (open.size() < MAX_OPEN) {
+            barrier.id = id;
+            open.add(barrier);
+        } else {
+            barrier.fail(RequestErrors.overloaded());
+        }
+    }
+
+    /** Removes and returns a barrier without open earlier commands, or returns null if there is none. */
+    Request.@Nullable Read<?> takeReady() {
+        Request.Read<?> oldest = open.peek();
+        return oldest == null || proposals.anyBefore(oldest.id) ? null : open.remove();
     }
 
     /** Fails overdue barriers. */
@@ -30,17 +45,12 @@ final class OpenBarriers {
         }
         open.removeIf(barrier -> {
             boolean late = nowNanos - barrier.deadlineNanos >= 0;
-            if (isWaiting(barrier) && late) {
+            if (late) {
                 barrier.fail(new ReadTimeoutException(
                         "commands that were proposed before the barrier have not ended in time"));
             }
-            return late || !isWaiting(barrier);
+            return late;
         });
-    }
-
-    /** Returns whether the barrier still waits for commands. A read gets its id when the loop takes it. */
-    private static boolean isWaiting(Request.Read<?> barrier) {
-        return barrier.id == 0;
     }
 
     /** See {@link OpenRequests#failAll}. */

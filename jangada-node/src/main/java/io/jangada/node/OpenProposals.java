@@ -11,7 +11,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -78,6 +77,7 @@ final class OpenProposals<R> {
 
     void add(long id, Request.Propose<R> proposal) {
         proposal.id = id;
+        proposal.firstId = id;
         if (open.isEmpty() || proposal.deadlineNanos - firstDeadlineNanos < 0) {
             firstDeadlineNanos = proposal.deadlineNanos;
         }
@@ -109,10 +109,14 @@ final class OpenProposals<R> {
         return unanswered;
     }
 
-    /** Returns a future that completes when all open commands have ended, successfully or not. */
-    CompletableFuture<Void> allEnded() {
-        return CompletableFuture.allOf(
-                open.values().stream().map(proposal -> proposal.future).toArray(CompletableFuture<?>[]::new));
+    /** Returns whether a command is open that arrived before the request with this id. */
+    boolean anyBefore(long id) {
+        for (Request.Propose<R> proposal : open.values()) {
+            if (proposal.firstId - id < 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether this command was sent more than once with this id. */

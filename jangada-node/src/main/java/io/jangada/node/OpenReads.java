@@ -34,6 +34,9 @@ final class OpenReads {
     private long retryNanos;
     private final int maxOpen;
     private long nextScanNanos;
+    /** A lower bound of the open deadlines, which need not be in order of arrival; valid if any read is open. */
+    private long firstDeadlineNanos;
+
     private boolean anyConfirmed;
     /** The arrival time and the index of the latest read that a majority has confirmed. */
     private long lastArrivedAtNanos;
@@ -57,6 +60,9 @@ final class OpenReads {
     void add(long id, Request.Read<?> read, long nowNanos) {
         read.id = id;
         read.arrivedAtNanos = nowNanos;
+        if (open.isEmpty() || read.deadlineNanos - firstDeadlineNanos < 0) {
+            firstDeadlineNanos = read.deadlineNanos;
+        }
         open.put(id, read);
         if (anyConfirmed && read.level() instanceof ReadLevel.BoundedStale stale) {
             long lagNanos = Math.min(TimeUnit.NANOSECONDS.convert(stale.maxLag()), Long.MAX_VALUE / 4);
@@ -137,17 +143,23 @@ final class OpenReads {
             }
             failOverdue(oldest, status);
         }
-        if (open.isEmpty() || nowNanos - nextScanNanos < 0) {
+        if (open.isEmpty() || (nowNanos - nextScanNanos < 0 && nowNanos - firstDeadlineNanos < 0)) {
             return List.of();
         }
         // A scan in every turn would cost more than the rest of the turn.
         nextScanNanos = nowNanos + retryNanos / 4;
+        firstDeadlineNanos = nowNanos + Long.MAX_VALUE / 2;
         List<Request.Read<?>> again = new ArrayList<>();
         for (Request.Read<?> read : List.copyOf(open.values())) {
             if (nowNanos - read.deadlineNanos >= 0) {
-                // A restarted read follows later ones, so the loop above may have missed it.
+                // A barrier or a restarted read can follow later deadlines, so the loop above may have missed it.
                 failOverdue(read, status);
-            } else if (!leader.isNone() && !read.confirmed && nowNanos - read.changedAtNanos >= retryNanos) {
+                continue;
+            }
+            if (read.deadlineNanos - firstDeadlineNanos < 0) {
+                firstDeadlineNanos = read.deadlineNanos;
+            }
+            if (!leader.isNone() && !read.confirmed && nowNanos - read.changedAtNanos >= retryNanos) {
                 again.add(read);
             }
         }
@@ -187,8 +199,6 @@ final class OpenReads {
     }
 
     long nextDeadline(long nowNanos) {
-        return open.isEmpty()
-                ? Long.MAX_VALUE
-                : Math.min(nowNanos + retryNanos, open.values().iterator().next().deadlineNanos);
+        return open.isEmpty() ? Long.MAX_VALUE : Math.min(nowNanos + retryNanos, firstDeadlineNanos);
     }
 }

@@ -27,7 +27,7 @@ final class OpenRequests<R> {
     private final OpenReads reads;
     private final OpenChanges changes;
     private final OpenTransfers transfers = new OpenTransfers();
-    private final OpenBarriers barriers = new OpenBarriers();
+    private final OpenBarriers barriers;
     private long nextId;
 
     /**
@@ -38,6 +38,7 @@ final class OpenRequests<R> {
      */
     OpenRequests(NodeConfig config, long firstId) {
         this.proposals = new OpenProposals<>(config);
+        this.barriers = new OpenBarriers(proposals);
         this.reads = new OpenReads(config);
         this.changes = new OpenChanges(config);
         this.nextId = firstId;
@@ -75,6 +76,11 @@ final class OpenRequests<R> {
 
     void add(Request.Read<?> read, long nowNanos) {
         reads.add(nextId++, read, nowNanos);
+    }
+
+    /** Adds a barrier that waits for all open commands. */
+    void addBarrier(Request.Read<?> barrier) {
+        barriers.add(nextId++, barrier);
     }
 
     boolean hasRoomForOperation() {

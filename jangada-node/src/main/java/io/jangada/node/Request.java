@@ -55,7 +55,7 @@ abstract sealed class Request permits Request.Propose, Request.Read, Operation {
     }
 
     /** A command to replicate. */
-    static final class Propose<R> extends Request {
+    static final class Propose<R> extends Request implements Inbox.Ordered<R> {
         private static final byte[] EMPTY = new byte[0];
 
         /** The weight of the entry of this command. */
@@ -70,6 +70,9 @@ abstract sealed class Request permits Request.Propose, Request.Read, Operation {
 
         /** The next command of the same batch; null if there is none. */
         private @Nullable Propose<R> next;
+
+        /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
+        long firstId;
 
         /** True if the command was sent to the leader more than once with the same id. */
         boolean repeated;

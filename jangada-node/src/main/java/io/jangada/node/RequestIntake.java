@@ -12,7 +12,6 @@ import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,13 +69,12 @@ final class RequestIntake<R> {
         long nowNanos = clock.nanoTime();
         updateBatching(nowNanos);
         if (inbox.hasDueCommands()) {
-            takeProposals(batch, REQUESTS_PER_TURN);
+            takeProposals(batch);
             inbox.batching().taken(nowNanos);
         }
         takeReads(batch, nowNanos);
         executor.stages().taken(batch);
         submit(batch);
-        takeBarriers();
         takeOperations();
         updateBatching(nowNanos);
     }
@@ -86,13 +84,18 @@ final class RequestIntake<R> {
         inbox.batching().update(status.leads() && status.persistedIndex() < status.lastIndex(), nowNanos);
     }
 
-    private void takeProposals(OpenRequests.Batch<R> batch, int max) {
+    private void takeProposals(OpenRequests.Batch<R> batch) {
         Consumer<Request.Propose<R>> take = next -> take(next, batch);
         int taken = 0;
-        for (Request.Propose<R> first = inbox.pollProposal();
-                first != null;
-                first = taken < max ? inbox.pollProposal() : null) {
-            taken += forEachInBatch(first, take);
+        for (Inbox.Ordered<R> next = inbox.pollProposal();
+                next != null;
+                next = taken < REQUESTS_PER_TURN ? inbox.pollProposal() : null) {
+            if (next instanceof Request.Propose<R> first) {
+                taken += forEachInBatch(first, take);
+            } else if (next instanceof Inbox.Barrier<R> barrier) {
+                requests.addBarrier(barrier.read());
+                taken++;
+            }
         }
     }
 
@@ -127,23 +130,16 @@ final class RequestIntake<R> {
         }
     }
 
-    /** Makes each barrier wait for the open commands, which include all that were queued before it. */
-    private void takeBarriers() {
-        for (Request.Read<?> barrier = inbox.pollBarrier(); barrier != null; barrier = inbox.pollBarrier()) {
-            if (!requests.barriers().hasRoom()) {
-                barrier.fail(RequestErrors.overloaded());
-                continue;
+    /**
+     * Queues each barrier whose earlier commands are committed or have failed as a linearizable read. The index of that
+     * read covers all committed commands.
+     */
+    void releaseBarriers() {
+        OpenBarriers barriers = requests.barriers();
+        for (Request.Read<?> next = barriers.takeReady(); next != null; next = barriers.takeReady()) {
+            if (!inbox.offer(next)) {
+                next.fail(RequestErrors.overloaded());
             }
-            Request.Read<?> read = barrier;
-            OpenRequests.Batch<R> earlier = new OpenRequests.Batch<>();
-            takeProposals(earlier, inbox.waitingProposals());
-            submit(earlier);
-            requests.barriers().add(read);
-            CompletableFuture<?> unused = requests.proposals().allEnded().whenComplete((result, failure) -> {
-                if (!inbox.offer(read)) {
-                    read.fail(RequestErrors.overloaded());
-                }
-            });
         }
     }
 
@@ -239,11 +235,12 @@ final class RequestIntake<R> {
     /** Fails all requests in the inbox. */
     void failAll(Supplier<RaftException> why) {
         inbox.batching().stop();
-        for (Request.Propose<R> first = inbox.pollProposal(); first != null; first = inbox.pollProposal()) {
-            forEachInBatch(first, next -> next.fail(why.get()));
-        }
-        for (Request.Read<?> next = inbox.pollBarrier(); next != null; next = inbox.pollBarrier()) {
-            next.fail(why.get());
+        for (Inbox.Ordered<R> next = inbox.pollProposal(); next != null; next = inbox.pollProposal()) {
+            if (next instanceof Request.Propose<R> first) {
+                forEachInBatch(first, command -> command.fail(why.get()));
+            } else if (next instanceof Inbox.Barrier<R> barrier) {
+                barrier.read().fail(why.get());
+            }
         }
         for (Request.Read<?> next = inbox.pollRead(); next != null; next = inbox.pollRead()) {
             next.fail(why.get());

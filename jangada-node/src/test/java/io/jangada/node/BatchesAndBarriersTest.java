@@ -16,6 +16,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Results with positions, batches of commands, and barriers. */
 class BatchesAndBarriersTest {
@@ -110,5 +112,64 @@ class BatchesAndBarriersTest {
         follower.close();
         assertThat(Outcome.failureOf(closed)).isInstanceOf(NodeClosedException.class);
         assertThat(Outcome.failureOf(follower.barrier(SECOND))).isInstanceOf(NodeClosedException.class);
+    }
+
+    /** The loop takes 4,096 commands in a turn, and a batch has one place in the queue. */
+    @ParameterizedTest
+    @CsvSource({"true, 60, 1000", "true, 13, 5000", "true, 9000, 1", "false, 7, 1000"})
+    void aBarrierWaitsForBatchesThatNeedSeveralTurns(boolean onLeader, int batches, int size) {
+        LocalNode<String> node = onLeader ? leader : follower;
+        List<String> applied = group.machine(node.status().raft().self()).applied;
+        List<CompletableFuture<String>> results = new ArrayList<>();
+        for (int i = 0; i < batches; i++) {
+            results.addAll(node.proposeAll(Collections.nCopies(size, Group.bytes("a"))));
+        }
+        CompletableFuture<Integer> seen = node.barrier(SECOND).thenApply(index -> applied.size());
+        group.pass(500);
+        assertThat(results).allMatch(result -> result.isDone() && !result.isCompletedExceptionally());
+        assertThat(seen).isCompletedWithValue(batches * size);
+    }
+
+    @Test
+    void aBarrierWaitsForACommandWhoseFutureTheCallerHasCompleted() {
+        group.notSent = message -> message instanceof ForwardRequest;
+        follower.propose(Group.bytes("a")).complete("no longer of interest");
+        List<String> applied = group.machine(follower.status().raft().self()).applied;
+        CompletableFuture<List<String>> seen = follower.barrier(SECOND).thenApply(index -> List.copyOf(applied));
+        group.pass(300);
+        group.notSent = message -> false;
+        group.connectAll();
+        group.pass(100);
+        assertThat(seen).isCompletedWithValue(List.of("a"));
+    }
+
+    @Test
+    void aBarrierWaitsForARepeatedCommandButNotForLaterOnes() {
+        group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] != 'b';
+        CompletableFuture<String> earlier = follower.propose(Group.bytes("a"));
+        CompletableFuture<Long> barrier = follower.barrier(Duration.ofSeconds(4));
+        CompletableFuture<String> passing = follower.propose(Group.bytes("b"));
+        CompletableFuture<String> later = follower.propose(Group.bytes("c"));
+        group.pass(100);
+        group.connectAll();
+        group.pass(100);
+        assertThat(passing).isCompletedWithValue("b#1");
+        assertThat(barrier).isNotDone();
+        group.notSent = message -> message instanceof ForwardRequest request && request.command()[0] == 'c';
+        group.connectAll();
+        group.pass(100);
+        assertThat(earlier).isCompletedWithValue("a#2");
+        assertThat(barrier).isCompleted();
+        assertThat(later).isNotDone();
+    }
+
+    @Test
+    void aBarrierEndsInTimeAfterAReadWithALaterDeadline() {
+        group.lost = message -> true;
+        CompletableFuture<Long> read = follower.readBarrier();
+        CompletableFuture<Long> barrier = follower.barrier(Duration.ofMillis(20));
+        group.pass(20);
+        assertThat(Outcome.failureOf(barrier)).isInstanceOf(ReadTimeoutException.class);
+        assertThat(read).isNotDone();
     }
 }
