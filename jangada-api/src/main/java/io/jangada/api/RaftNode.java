@@ -255,8 +255,11 @@ public interface RaftNode<R> extends AutoCloseable {
     NodeStatus status();
 
     /**
-     * Adds a listener for changes of role, term, leader, membership and health. It is first called with the current
-     * status, and then with each change in order.
+     * Adds a listener for changes of role, term, leader, membership, health and the condition of the disk, and for the
+     * removal of this node. It is first called with the current status, and then with each change in order. The last
+     * change is to {@link NodeStatus.Health#CLOSED}.
+     *
+     * <p>If more than 1,024 changes wait for a slow listener, the oldest are dropped. It always gets the latest one.
      *
      * @param listener called on a thread of the node; must not block
      */

@@ -1,7 +1,6 @@
 package io.jangada.node;
 
 import io.jangada.api.NodeEvent;
-import io.jangada.api.NodeStatus;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.message.SnapshotOutcome;
@@ -11,18 +10,15 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Does the I/O that would block the loop: reads old entries and pieces of snapshots for followers that lag behind, and
- * stores pieces that arrive. It also passes status changes to the listeners.
+ * stores pieces that arrive.
  *
  * <p>The protocol has at most one read for each follower in progress, so the queue stays short.
  */
@@ -35,25 +31,8 @@ final class BackgroundWorker implements Worker {
     private final Inbox<?> inbox;
     private final Monitor monitor;
     private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
-    private final List<Listener> listeners = new ArrayList<>();
     private volatile Runnable signal = () -> {};
     private volatile Runnable snapshotUnreadable = () -> {};
-
-    /** A status listener, and the executor that calls it with one status at a time. */
-    private record Listener(Consumer<NodeStatus> consumer, Executor inOrder) {
-        void call(NodeStatus status) {
-            inOrder.execute(() -> {
-                try {
-                    consumer.accept(status);
-                } catch (Throwable e) {
-                    LOG.warn(
-                            "a status listener threw an exception on {}; it will be called again at the next change",
-                            status,
-                            e);
-                }
-            });
-        }
-    }
 
     BackgroundWorker(Storage storage, SnapshotStore snapshots, Inbox<?> inbox, Monitor monitor) {
         this.storage = storage;
@@ -157,27 +136,6 @@ final class BackgroundWorker implements Worker {
         if (staged.outcome() == SnapshotOutcome.INSTALLED) {
             monitor.observers().publish(new NodeEvent.SnapshotReceived(piece.from(), snapshot));
         }
-    }
-
-    /**
-     * Adds a status listener and calls it with the current status.
-     *
-     * @param inOrder calls the listener on another thread, because followers may wait for this worker
-     */
-    void addListener(Consumer<NodeStatus> consumer, Executor inOrder, NodeStatus current) {
-        submit(() -> {
-            Listener listener = new Listener(consumer, inOrder);
-            listeners.add(listener);
-            listener.call(current);
-        });
-    }
-
-    void removeListener(Consumer<NodeStatus> consumer) {
-        submit(() -> listeners.removeIf(listener -> listener.consumer().equals(consumer)));
-    }
-
-    void statusChanged(NodeStatus status) {
-        submit(() -> listeners.forEach(listener -> listener.call(status)));
     }
 
     private void submit(Runnable task) {

@@ -426,17 +426,17 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     @Override
     public NodeStatus status() {
-        return loop.status();
+        return loop.status().current();
     }
 
     @Override
     public void onStatusChange(Consumer<NodeStatus> listener) {
-        workers.background().addListener(requireNonNull(listener, "listener"), callbacks.inOrder(), loop.status());
+        loop.status().addListener(requireNonNull(listener, "listener"));
     }
 
     @Override
     public void removeStatusListener(Consumer<NodeStatus> listener) {
-        workers.background().removeListener(requireNonNull(listener, "listener"));
+        loop.status().removeListener(requireNonNull(listener, "listener"));
     }
 
     @Override

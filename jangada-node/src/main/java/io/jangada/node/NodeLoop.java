@@ -45,11 +45,10 @@ final class NodeLoop<R> implements Worker {
     private final LoopMeter meter;
     private final RemovalCheck removal;
     private final LoopTimers timers;
+    private final PublishedStatus status;
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
     private RaftStatus raftStatus;
-
-    private volatile NodeStatus status;
 
     NodeLoop(
             NodeConfig config, Raft raft, Inbox<R> inbox, EffectExecutor<R> executor, Workers<R> workers, Clock clock) {
@@ -66,7 +65,11 @@ final class NodeLoop<R> implements Worker {
         this.timers = executor.transport() instanceof GroupTransport shared
                 ? shared.timersFor(raft, inbox, workers.journal(), reports, meter)
                 : new LoopTimers(raft);
-        this.status = statusOf(Health.RUNNING);
+        this.status = new PublishedStatus(
+                statusOf(Health.RUNNING),
+                workers.applier()::appliedIndex,
+                disk::status,
+                workers.monitor().observers().callbacks());
         this.intake = new RequestIntake<>(config, inbox, executor, disk, clock, this);
     }
 
@@ -76,16 +79,9 @@ final class NodeLoop<R> implements Worker {
         return new NodeStatus(health, raftStatus, workers.applier().appliedIndex(), cause, disk.status(), isRemoved());
     }
 
-    /** Returns the status after the latest step. Thread-safe. */
-    NodeStatus status() {
-        NodeStatus current = status;
-        return new NodeStatus(
-                current.health(),
-                current.raft(),
-                workers.applier().appliedIndex(),
-                current.failure(),
-                disk.status(),
-                current.removed());
+    /** Returns the status after the latest step, with its listeners. Thread-safe. */
+    PublishedStatus status() {
+        return status;
     }
 
     /** Returns the reason why this node has failed, or null if it has not. Thread-safe. */
@@ -101,7 +97,8 @@ final class NodeLoop<R> implements Worker {
 
     /** Returns the age of the last message of a leader. Thread-safe. */
     Optional<Duration> sinceLeaderContact() {
-        return reports.sinceLeaderContact(status.raft().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
+        return reports.sinceLeaderContact(
+                status.current().raft().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
     }
 
     /** Returns the protocol's part of the status. Only for the thread of the loop. */
@@ -219,8 +216,7 @@ final class NodeLoop<R> implements Worker {
     }
 
     private void publishDiskStatus() {
-        status = statusOf(Health.RUNNING);
-        workers.background().statusChanged(status);
+        status.update(statusOf(Health.RUNNING));
         reports.diskChanged(disk.status());
     }
 
@@ -270,7 +266,7 @@ final class NodeLoop<R> implements Worker {
                 || !current.leader().equals(previous.leader());
         raftStatus = current;
         removal.statusChanged(current);
-        status = statusOf(Health.RUNNING);
+        status.update(statusOf(Health.RUNNING));
         if (leadershipChanged) {
             LOG.info(
                     "node {} is {} in term {}, leader {}",
@@ -279,10 +275,7 @@ final class NodeLoop<R> implements Worker {
                     current.term(),
                     current.leader());
         }
-        reports.statusChanged(previous, current, status.removed());
-        if (leadershipChanged || !current.membership().equals(previous.membership())) {
-            workers.background().statusChanged(status);
-        }
+        reports.statusChanged(previous, current, isRemoved());
         if (leadershipChanged) {
             intake.submit(executor.requests().leadershipChanged(current));
         }
@@ -293,7 +286,7 @@ final class NodeLoop<R> implements Worker {
             return;
         }
         failure = new Failure(what, cause);
-        status = statusOf(Health.FAILED);
+        status.update(statusOf(Health.FAILED));
         LOG.error(
                 "node {} has FAILED in term {} and takes no further part in its group: {}",
                 raftStatus.self(),
@@ -301,7 +294,6 @@ final class NodeLoop<R> implements Worker {
                 what,
                 cause);
         executor.abandon();
-        workers.background().statusChanged(status);
         reports.healthChanged(Health.FAILED, cause);
     }
 
@@ -314,7 +306,7 @@ final class NodeLoop<R> implements Worker {
 
     /** Fails all requests, because the node is closed. Called after the thread of the loop has ended. */
     void closed() {
-        status = statusOf(Health.CLOSED);
+        status.update(statusOf(Health.CLOSED));
         reports.healthChanged(Health.CLOSED, null);
         failRequests(RequestErrors::closed);
     }

@@ -47,12 +47,12 @@ class ObserversTest {
     @Test
     void aSlowObserverMissesTheOldestEvents() {
         Observation observation = observers.add(NodeEvent.class, seen::add);
-        for (long term = 1; term <= Observers.CAPACITY + 5; term++) {
+        for (long term = 1; term <= ListenerQueue.CAPACITY + 5; term++) {
             observers.publish(term(term));
         }
         assertThat(observation.droppedEvents()).isEqualTo(5);
         runTasks();
-        assertThat(seen).hasSize(Observers.CAPACITY).startsWith(term(6)).endsWith(term(Observers.CAPACITY + 5));
+        assertThat(seen).hasSize(ListenerQueue.CAPACITY).startsWith(term(6)).endsWith(term(ListenerQueue.CAPACITY + 5));
     }
 
     @Test

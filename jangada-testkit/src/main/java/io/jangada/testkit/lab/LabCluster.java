@@ -239,7 +239,7 @@ public final class LabCluster {
     }
 
     private void recordRole(int server, NodeStatus status) {
-        if (setting.trace().isOn()) {
+        if (setting.trace().isOn() && status.health() != NodeStatus.Health.CLOSED) {
             setting.trace()
                     .record(new TraceEvent.Role(
                             time().elapsedNanos(),
