@@ -1,5 +1,6 @@
 /** Test tools for Raft: simulated disks, networks and clocks, checkers of safety rules, and the MIT Raft labs. */
 module io.jangada.testkit {
+    requires io.jangada;
     requires transitive io.jangada.api;
     requires transitive io.jangada.core;
     requires transitive io.jangada.node;

@@ -47,7 +47,16 @@ final class ModuleDescriptorTest {
             requires("io.jangada.micrometer", "api"),
             requires("io.jangada.remote", "api", "transport", "session"),
             Map.entry("io.jangada.spring", Set.of("io.jangada", "io.jangada.micrometer")),
-            requires("io.jangada.testkit", "core", "api", "node", "storage", "transport", "session"),
+            Map.entry(
+                    "io.jangada.testkit",
+                    Set.of(
+                            "io.jangada",
+                            "io.jangada.core",
+                            "io.jangada.api",
+                            "io.jangada.node",
+                            "io.jangada.storage",
+                            "io.jangada.transport",
+                            "io.jangada.session")),
             requires("io.jangada.kv", "api"),
             requires("io.jangada.etcd"),
             Map.entry("io.jangada.server", Set.of("io.jangada", "io.jangada.kv", "io.jangada.etcd")),
