@@ -24,5 +24,7 @@ public enum Activity {
     /** Members have different priorities. */
     PRIORITIES,
     /** Data folders have incarnations, so that a node that has lost its data is detected. */
-    INCARNATIONS
+    INCARNATIONS,
+    /** The nodes run on hosts with further groups, and become idle in quiet phases. Requires {@link #INCARNATIONS}. */
+    HOSTS
 }

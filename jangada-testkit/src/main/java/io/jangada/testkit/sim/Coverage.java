@@ -3,7 +3,6 @@ package io.jangada.testkit.sim;
 import io.jangada.api.RaftNode;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -41,7 +40,9 @@ public final class Coverage {
                 (self, method, arguments) -> forward(target, method, arguments));
     }
 
-    private @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+    /** Calls a method and records it if it succeeds. The target of a static method is null. */
+    @Nullable
+    Object forward(@Nullable Object target, Method method, Object @Nullable [] arguments) throws Throwable {
         Object result;
         try {
             result = method.invoke(target, arguments);
@@ -121,7 +122,6 @@ public final class Coverage {
     public List<String> missingMethods(Class<?> type) {
         return Arrays.stream(type.getMethods())
                 .filter(method -> method.getDeclaringClass() != Object.class && !methods.contains(method))
-                .filter(method -> !Modifier.isStatic(method.getModifiers()))
                 .map(method -> type.getSimpleName() + "." + method.getName() + parametersOf(method))
                 .sorted()
                 .toList();

@@ -32,6 +32,16 @@ public enum Deed {
     BOUNDED_READ,
     /** A read of any age was answered. */
     LOCAL_READ,
+    /** The checked group has become idle on its hosts. */
+    GROUP_IDLE,
+    /** Another group on the hosts has become idle. */
+    FURTHER_GROUP_IDLE,
+    /** A host with the leader of an idle group has stopped. */
+    IDLE_LEADER_STOPPED,
+    /** A group was removed from a host. */
+    FURTHER_GROUP_REMOVED,
+    /** The power has failed while a host created or removed a group. */
+    HOST_CALL_INTERRUPTED,
     /** A node that has lost its data was rejected, or has stopped itself. */
     WIPED_REFUSED,
     /** A node lost its data during a membership change, so no majority was left. The group cannot recover. */

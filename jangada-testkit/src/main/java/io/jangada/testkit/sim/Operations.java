@@ -60,6 +60,10 @@ public record Operations(
         if (chance.chance(0.6)) {
             activities.add(Activity.INCARNATIONS);
         }
+        // Hosts make a run slower, so they are rarer than other activities.
+        if (!activities.contains(Activity.INCARNATIONS) || chance.chance(0.5)) {
+            activities.remove(Activity.HOSTS);
+        }
         boolean snapshots = activities.contains(Activity.SNAPSHOTS);
         double drift = clockDriftPpm / 1e6;
         int covering = (int) Math.ceil(((1 + drift) / (1 - drift) - 1) * 100);

@@ -98,7 +98,9 @@ final class SimClients {
     }
 
     private void think(int client, SimNode last) {
-        world.scheduler().after(1 + chance.exponential(world.plan().thinkNanos()), () -> act(client, last));
+        long pauseNanos = QuietPhases.remainingNanos(world)
+                + chance.exponential(world.plan().thinkNanos());
+        world.scheduler().after(1 + pauseNanos, () -> act(client, last));
     }
 
     private void act(int client, SimNode last) {

@@ -7,6 +7,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageText;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.SharedTransport;
 import io.jangada.testkit.check.LeasePromises;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ final class SimNetwork {
     private final SimRandom chance;
     private final LeasePromises leases;
     private final Map<Pair, Link> links = new HashMap<>();
-    private final Map<NodeId, MessageReceiver> receivers = new TreeMap<>();
+    private final Map<NodeId, GroupReceivers> receivers = new TreeMap<>();
     private final Map<NodeId, Attachment> attachments = new TreeMap<>();
     private boolean calm;
 
@@ -133,11 +134,11 @@ final class SimNetwork {
     }
 
     private void connected(NodeId node, NodeId peer) {
-        MessageReceiver receiver = receivers.get(node);
+        GroupReceivers groups = receivers.get(node);
         Attachment other = attachments.get(peer);
-        if (receiver != null && other != null && receivers.containsKey(peer) && acceptEachOther(node, peer)) {
+        if (groups != null && other != null && receivers.containsKey(peer) && acceptEachOther(node, peer)) {
             world.trace().on(node, peer.value(), () -> "connected to " + peer);
-            receiver.peerConnected(peer, other.incarnation);
+            groups.connected(peer, receiver -> receiver.peerConnected(peer, other.incarnation));
         }
     }
 
@@ -150,10 +151,18 @@ final class SimNetwork {
         return delay;
     }
 
-    private void send(Message message) {
-        world.checks().sent(message);
-        if (world.plan().has(Activity.LEASE_READS)) {
-            world.checks().check(() -> leases.sent(message, world.scheduler().now()));
+    /** Returns false for the heartbeats and the further groups of hosts. */
+    private boolean isChecked(GroupId group) {
+        return group.equals(GroupId.FIRST) || !world.plan().has(Activity.HOSTS);
+    }
+
+    private void send(GroupId group, Message message) {
+        if (isChecked(group)) {
+            world.checks().sent(message);
+            if (world.plan().has(Activity.LEASE_READS)) {
+                world.checks()
+                        .check(() -> leases.sent(message, world.scheduler().now()));
+            }
         }
         world.stats().message();
         Link link = link(message.from(), message.to());
@@ -165,18 +174,18 @@ final class SimNetwork {
             world.stats().fault(Fault.DROP);
             return;
         }
-        travel(message, link);
+        travel(group, message, link);
         if (!calm && chance.chance(weather.duplicateProbability())) {
             world.stats().fault(Fault.DUPLICATE);
-            travel(message, link);
+            travel(group, message, link);
         }
         if (!calm && chance.chance(weather.strayProbability())) {
             world.stats().fault(Fault.STRAY);
-            world.scheduler().after(chance.between(1, weather.strayNanos()), () -> arrive(message, link));
+            world.scheduler().after(chance.between(1, weather.strayNanos()), () -> arrive(group, message, link));
         }
     }
 
-    private void travel(Message message, Link link) {
+    private void travel(GroupId group, Message message, Link link) {
         long arrival = world.scheduler().now() + delay();
         if (arrival < link.lastArrivalNanos) {
             if (world.plan().has(Fault.REORDER) && !calm) {
@@ -189,21 +198,26 @@ final class SimNetwork {
         int connection = link.connection;
         world.scheduler().at(arrival, () -> {
             if (link.connection == connection) {
-                arrive(message, link);
+                arrive(group, message, link);
             }
         });
     }
 
-    private void arrive(Message message, Link link) {
-        MessageReceiver receiver = receivers.get(message.to());
+    private void arrive(GroupId group, Message message, Link link) {
+        GroupReceivers groups = receivers.get(message.to());
+        MessageReceiver receiver = groups == null ? null : groups.of(group);
         if (receiver == null || link.cut || !acceptEachOther(message.from(), message.to())) {
             return;
         }
-        world.trace()
-                .on(
-                        message.to(),
-                        MessageFingerprint.of(message),
-                        () -> message.from() + "> " + MessageText.of(message));
+        // The heartbeats of hosts would fill the trace.
+        if (!group.equals(SharedTransport.HOST_GROUP)) {
+            world.trace()
+                    .on(
+                            message.to(),
+                            MessageFingerprint.of(message),
+                            () -> (isChecked(group) ? "" : "g" + group + " ") + message.from() + "> "
+                                    + MessageText.of(message));
+        }
         receiver.receive(message);
     }
 
@@ -211,6 +225,7 @@ final class SimNetwork {
         private final NodeId node;
         private final long incarnation;
         private final Runnable afterSend;
+        private final GroupReceivers groups = new GroupReceivers();
         private Membership membership = Membership.NONE;
         private boolean open = true;
 
@@ -227,12 +242,20 @@ final class SimNetwork {
 
         @Override
         public void register(GroupId group, MessageReceiver receiver) {
-            receivers.put(node, receiver);
+            groups.register(group, receiver);
+            if (receivers.put(node, groups) == groups) {
+                return; // The first group of a process opens the connections.
+            }
             for (NodeId peer : List.copyOf(receivers.keySet())) {
                 if (!peer.equals(node)) {
                     reconnect(node, peer);
                 }
             }
+        }
+
+        @Override
+        public void unregister(GroupId group) {
+            groups.unregister(group);
         }
 
         @Override
@@ -243,7 +266,7 @@ final class SimNetwork {
         @Override
         public void send(GroupId group, Message message) {
             if (open) {
-                SimNetwork.this.send(message);
+                SimNetwork.this.send(group, message);
                 afterSend.run();
             }
         }

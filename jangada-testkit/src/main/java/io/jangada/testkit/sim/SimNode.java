@@ -32,6 +32,7 @@ final class SimNode {
     private final SimProcess.Factory factory;
     private final SimRandom chance;
     private final DriftingClock clock;
+    private final SimHost host;
     private NodeDisk disk;
     private @Nullable SimProcess process;
     private @Nullable NodeRunners runners;
@@ -53,6 +54,7 @@ final class SimNode {
         world.damagedNodes().add(id);
         long drift = world.plan().clockDriftPpm();
         this.clock = new DriftingClock(world.scheduler(), chance.between(-drift, drift), chance.next() >> 20);
+        this.host = new SimHost(id, world, clock, this::leads);
         this.stateMachine = new SimStateMachine(id, world);
     }
 
@@ -77,6 +79,10 @@ final class SimNode {
     /** Returns the incarnation of the current data folder; 0 in simulations without incarnations. */
     long incarnation() {
         return world.plan().has(Activity.INCARNATIONS) ? disk.incarnation() : 0;
+    }
+
+    SimHost host() {
+        return host;
     }
 
     boolean isUp() {
@@ -172,7 +178,7 @@ final class SimNode {
                 config(),
                 new ObservedStorage(id, storage, world),
                 new ObservedSnapshots(id, snapshots, world),
-                network.attach(id, incarnation(), pause::afterCall),
+                host.start(network.attach(id, incarnation(), pause::afterCall), incarnation(), pause, factory),
                 stateMachine,
                 () -> {
                     long nowNanos = clock.nanoTime();
@@ -258,6 +264,7 @@ final class SimNode {
             return;
         }
         world.trace().on(id, powerFailure ? 1 : 2, () -> powerFailure ? "POWER FAILURE" : "KILLED");
+        host.stop(powerFailure);
         network.detach(id);
         process = null;
         runners = null;
@@ -294,6 +301,7 @@ final class SimNode {
                 id,
                 world.chance().fork("disk of the impostor " + id),
                 world.plan().decay());
+        host.wipe();
         wiped = true;
         world.checks().wiped(id);
     }

@@ -1,6 +1,7 @@
 package io.jangada.testkit.sim;
 
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Transport;
 
 /**
  * A running node. The simulator calls its parts one by one, instead of their production threads.
@@ -39,5 +40,13 @@ public interface SimProcess {
     @FunctionalInterface
     interface Factory {
         SimProcess start(Machine machine);
+
+        /**
+         * Returns the transport that the groups of a host share, in simulations with {@link Activity#HOSTS}. To inject
+         * a fault into the host, wrap the network.
+         */
+        default Transport hostTransport(Transport network) {
+            return network;
+        }
     }
 }

@@ -40,6 +40,7 @@ public final class Simulation {
     private final SimClients clients;
     private final FaultInjector injector;
     private final SimOperator operator;
+    private final FurtherGroups furtherGroups;
     private final SimLoad load;
     private final long seed;
     private long restLimitNanos;
@@ -74,6 +75,7 @@ public final class Simulation {
         this.clients = new SimClients(world, nodes);
         this.injector = new FaultInjector(world, network, nodes, clients);
         this.operator = new SimOperator(world, nodes);
+        this.furtherGroups = new FurtherGroups(world, nodes);
     }
 
     private static Map<NodeId, MemberInfo> described(List<NodeId> nodes, FaultPlan plan, SimRandom chance) {
@@ -121,6 +123,7 @@ public final class Simulation {
         new DeposedLeaderReads(world, nodes, clients).start();
         injector.start();
         operator.start();
+        furtherGroups.start();
         load.start(world.scheduler());
         long chaos = world.plan().chaosNanos();
         world.scheduler().at(chaos, this::heal);
@@ -165,6 +168,7 @@ public final class Simulation {
         operator.stop();
         world.damagedNodes().close();
         injector.heal();
+        furtherGroups.healed();
         load.healed();
         if (world.checks().violation() != null) {
             return;
@@ -179,6 +183,9 @@ public final class Simulation {
     /** Checks whether the cluster is at rest, and repeats this until it is or the time limit is reached. */
     private void awaitRest() {
         String reasonToWait = reasonToWait();
+        if (reasonToWait.isEmpty()) {
+            reasonToWait = furtherGroups.reasonToWait();
+        }
         if (reasonToWait.isEmpty()) {
             reasonToWait = load.reasonToWait();
         }

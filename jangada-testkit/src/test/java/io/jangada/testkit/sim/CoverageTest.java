@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.RaftHost;
 import io.jangada.api.RaftNode;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
@@ -39,6 +40,7 @@ class CoverageTest {
 
     private static List<String> missing(Coverage coverage) {
         List<String> missing = new ArrayList<>(coverage.missingOptions(RaftConfig.class));
+        missing.addAll(coverage.missingMethods(RaftHost.class));
         missing.removeAll(NOT_DRAWN);
         return missing;
     }

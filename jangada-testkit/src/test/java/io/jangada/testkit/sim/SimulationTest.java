@@ -135,6 +135,7 @@ class SimulationTest {
             // A node that receives a snapshot has rarely taken one of its own before.
             case SNAPSHOT_FILES_PASSED_OVER -> 100;
             case TRANSFER_FAILED -> 10;
+            case IDLE_LEADER_STOPPED, HOST_CALL_INTERRUPTED -> 20;
             default -> 3;
         };
     }

@@ -1,0 +1,41 @@
+package io.jangada.testkit.sim;
+
+import io.jangada.HostBuilder;
+import io.jangada.Jangada;
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The methods of {@link RaftHost}, as an interface for a proxy that records the calls. To call another method of the
+ * host in simulations, declare it here.
+ */
+interface RecordedHost {
+
+    /** Returns a proxy that calls the methods of this host. With null, only its static methods can be called. */
+    static RecordedHost of(@Nullable RaftHost host, Coverage coverage) {
+        return (RecordedHost) Proxy.newProxyInstance(
+                RecordedHost.class.getClassLoader(),
+                new Class<?>[] {RecordedHost.class},
+                (self, method, arguments) -> coverage.forward(
+                        host, RaftHost.class.getMethod(method.getName(), method.getParameterTypes()), arguments));
+    }
+
+    HostBuilder builder();
+
+    <R> Jangada<R> group(GroupId group, StateMachine<R> stateMachine);
+
+    List<GroupId> groups();
+
+    Optional<RaftNode<?>> node(GroupId group);
+
+    boolean remove(GroupId group) throws IOException;
+
+    void close();
+}
