@@ -121,6 +121,14 @@ public final class Raft {
     }
 
     /**
+     * Returns whether this node knows that it was removed from its group. A committed membership without the node does
+     * not imply this: it can be older than the addition of the node.
+     */
+    public boolean isRemoved() {
+        return roles.isRemoved();
+    }
+
+    /**
      * Returns for how long the disk has hung, or {@link DiskStall#NONE}. While the disk hangs, this node neither leads
      * nor votes.
      */

@@ -43,7 +43,6 @@ final class NodeLoop<R> implements Worker {
     private final DiskMonitor disk;
     private final LoopReports reports;
     private final LoopMeter meter;
-    private final RemovalCheck removal;
     private final LoopTimers timers;
     private final PublishedStatus status;
     private volatile @Nullable Failure failure;
@@ -58,7 +57,6 @@ final class NodeLoop<R> implements Worker {
         this.workers = workers;
         this.clock = clock;
         this.raftStatus = raft.status();
-        this.removal = new RemovalCheck(raft, executor::send);
         this.disk = new DiskMonitor(raftStatus.self());
         this.reports = new LoopReports(config, workers.monitor());
         this.meter = new LoopMeter(config, executor, workers.monitor().meters());
@@ -106,11 +104,9 @@ final class NodeLoop<R> implements Worker {
         return raftStatus;
     }
 
-    /**
-     * Returns whether this node has been a member but is none now. A node that is not yet added waits for its leader.
-     */
+    /** See {@link Raft#isRemoved}. Only for the thread of the loop. */
     boolean isRemoved() {
-        return removal.isRemoved(raftStatus);
+        return raft.isRemoved();
     }
 
     /** Passes the members to the transport, before the first step. */
@@ -149,7 +145,7 @@ final class NodeLoop<R> implements Worker {
         return inbox.isEmpty() ? Math.min(deadline, timers.beforeWaiting(endNanos)) : nowNanos;
     }
 
-    /** Returns the time at which the timers or the check for a removal need the next turn. */
+    /** Returns the time at which the timers need the next turn. */
     private long turn() {
         timers.turnStarts();
         takeReports();
@@ -169,7 +165,7 @@ final class NodeLoop<R> implements Worker {
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
-        return Math.min(intake.times().run(nowNanos), removal.run(raftStatus, nowNanos));
+        return intake.times().run(nowNanos);
     }
 
     private void takeReports() {
@@ -181,7 +177,6 @@ final class NodeLoop<R> implements Worker {
                     executor.persisted(persisted.sequence());
                 }
             } else if (report instanceof Inbox.CoreEvent event) {
-                removal.observe(event.event());
                 step(event.event());
             } else if (report instanceof Inbox.Space measured) {
                 spaceMeasured(measured.space());
@@ -225,10 +220,6 @@ final class NodeLoop<R> implements Worker {
         for (int taken = 0;
                 message != null && failure == null;
                 message = ++taken < MESSAGES_PER_TURN ? inbox.pollMessage() : null) {
-            if (removal.receive(message, raftStatus)) {
-                statusChanged(raftStatus);
-                continue;
-            }
             long nowNanos = clock.nanoTime();
             raft.receive(message, nowNanos, effects);
             carryOut(nowNanos);
@@ -265,7 +256,6 @@ final class NodeLoop<R> implements Worker {
                 || current.role() != previous.role()
                 || !current.leader().equals(previous.leader());
         raftStatus = current;
-        removal.statusChanged(current);
         status.update(statusOf(Health.RUNNING));
         if (leadershipChanged) {
             LOG.info(

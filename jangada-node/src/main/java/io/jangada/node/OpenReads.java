@@ -167,12 +167,8 @@ final class OpenReads {
     }
 
     private void failOverdue(Request.Read<?> read, RaftStatus status) {
-        fail(
-                read,
-                new ReadTimeoutException(
-                        RequestErrors.isOutsideGroup(status)
-                                ? RequestErrors.outsideGroup(status)
-                                : whyLate(read) + "; known leader: " + status.leader()));
+        String why = RequestErrors.whyNoLeader(status);
+        fail(read, new ReadTimeoutException(why == null ? whyLate(read) + "; known leader: " + status.leader() : why));
     }
 
     private static String whyLate(Request.Read<?> read) {

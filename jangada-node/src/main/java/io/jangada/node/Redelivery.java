@@ -53,7 +53,9 @@ final class Redelivery<R> {
     }
 
     private static boolean isAnswer(Message message) {
-        return message instanceof ForwardResponse || message instanceof ChangeResponse;
+        // Request id 0 marks the report of a removal, which could be outdated on the next connection.
+        return message instanceof ForwardResponse
+                || (message instanceof ChangeResponse answer && answer.requestId() != 0);
     }
 
     /** Handles a report about connections; ignores others. */

@@ -9,10 +9,11 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.core.RaftStatus;
-import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions with which several kinds of requests fail. */
 final class RequestErrors {
@@ -39,24 +40,22 @@ final class RequestErrors {
 
     /** Returns the exception for a request that no leader accepted in time. */
     static NotLeaderException noLeader(RaftStatus status) {
-        return isOutsideGroup(status)
-                ? new NotLeaderException(outsideGroup(status))
-                : new NotLeaderException(status.leader());
+        String why = whyNoLeader(status);
+        return why == null ? new NotLeaderException(status.leader()) : new NotLeaderException(why);
     }
 
-    /** Returns whether the committed membership lacks this node, so that no leader sends it anything. */
-    static boolean isOutsideGroup(RaftStatus status) {
-        MembershipAt current = status.membership();
-        return status.leader().isNone()
-                && current.index() <= status.commitIndex()
-                && !current.membership().isNone()
-                && !current.membership().isMember(status.self());
+    /** Returns why no leader contacts this node, or null if its membership is not the reason. */
+    static @Nullable String whyNoLeader(RaftStatus status) {
+        Membership known = status.currentMembership();
+        if (status.leader().isNone() && !known.isNone() && !known.isMember(status.self())) {
+            return "node " + status.self() + " knows no leader, and is not among the last members that it knows, "
+                    + otherMembers(status) + ". Use one of them, or wait until a leader has updated this node";
+        }
+        return null;
     }
 
-    /** Returns the message for a node that is not a member. */
-    static String outsideGroup(RaftStatus status) {
-        return "node " + status.self()
-                + " was removed from its group, or has not been added yet. The last members that it knows are "
+    static String removed(RaftStatus status) {
+        return "node " + status.self() + " was removed from its group. The last members that it knows are "
                 + otherMembers(status)
                 + ". Use one of them. To add this machine again, delete its data folder and give it a new node id";
     }

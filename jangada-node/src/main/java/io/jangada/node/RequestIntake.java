@@ -119,7 +119,7 @@ final class RequestIntake<R> {
                 || !requests.proposals().hasRoom()) {
             next.fail(RequestErrors.overloaded());
         } else if (loop.isRemoved()) {
-            next.fail(new NotLeaderException(RequestErrors.outsideGroup(loop.raftStatus())));
+            next.fail(new NotLeaderException(RequestErrors.removed(loop.raftStatus())));
         } else if (executor.applier().isWitness()) {
             next.fail(RequestErrors.witness(loop.raftStatus()));
         } else if (lacksSpace(next.command())) {
@@ -150,7 +150,7 @@ final class RequestIntake<R> {
                     || !requests.reads().hasRoom()) {
                 next.fail(RequestErrors.overloaded());
             } else if (loop.isRemoved()) {
-                next.fail(new ReadTimeoutException(RequestErrors.outsideGroup(loop.raftStatus())));
+                next.fail(new ReadTimeoutException(RequestErrors.removed(loop.raftStatus())));
             } else if (executor.applier().isWitness()) {
                 next.fail(RequestErrors.witness(loop.raftStatus()));
             } else {

@@ -145,6 +145,9 @@ final class Group {
     final Map<NodeId, Long> incarnations = new HashMap<>();
 
     final Membership membership;
+    /** The initial memberships of the nodes whose settings differ from {@link #membership}. */
+    final Map<NodeId, Membership> initial = new HashMap<>();
+
     private final Setup setup;
     private long runs;
     final Map<NodeId, RecordingMachine> machines = new HashMap<>();
@@ -203,7 +206,7 @@ final class Group {
 
     private void start(NodeId id) {
         Options options = setup.options().withIncarnation(incarnations.getOrDefault(id, 0L));
-        Membership start = membership.isMember(id) ? membership : Membership.NONE;
+        Membership start = initial.getOrDefault(id, membership.isMember(id) ? membership : Membership.NONE);
         RaftConfig raft = new RaftConfig(
                 id, start, Timing.DEFAULT, Limits.DEFAULT, new SnapshotLimits(10, 64, 100 << 20), options);
         NodeConfig config = NodeConfig.of(raft).withSnapshots(setup.snapshots());

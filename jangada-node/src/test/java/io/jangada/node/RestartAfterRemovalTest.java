@@ -101,6 +101,17 @@ class RestartAfterRemovalTest {
     }
 
     @Test
+    void theIncarnationsOfTheMembersReplaceTheComparisonOfIdentities() {
+        group.cutOff.add(id);
+        assertThat(change(new MembershipStep.Remove(id))).isCompleted();
+        group.cutOff.clear();
+        LocalNode<String> node = group.restart(id);
+        group.connectAll(false);
+        group.pass(2_500);
+        assertThat(node.status().removed()).isTrue();
+    }
+
+    @Test
     void anUncommittedRemovalDoesNotCount() {
         assertThat(change(new MembershipStep.Demote(id))).isCompleted();
         group.lost = AppendResponse.class::isInstance;

@@ -75,6 +75,18 @@ final class PeerIncarnations {
         return differs(membership, node, connected.getOrDefault(node, 0L));
     }
 
+    /**
+     * Returns whether this node is a member and cannot belong to an unrelated group with the same ids: it has connected
+     * with its known incarnation, or the transport has compared the group identities.
+     */
+    boolean isInGroup(Membership membership, NodeId node) {
+        long known = membership.infoOf(node).incarnation();
+        boolean identified = membership.identity() != 0 && readIdentities.contains(node);
+        return membership.isMember(node)
+                && !isWrong(membership, node)
+                && (identified || (known != 0 && connected.containsKey(node)));
+    }
+
     /** Returns whether the membership contains another incarnation of this node. */
     static boolean differs(Membership membership, NodeId node, long incarnation) {
         long known = membership.infoOf(node).incarnation();

@@ -23,6 +23,7 @@ public final class Roles {
     private final Context context;
     private final Transitions transitions;
     private final TermGate gate;
+    private final RemovalCheck removal;
     /** The last entry that the node has been told to apply. */
     private long lastApplicable;
 
@@ -30,6 +31,7 @@ public final class Roles {
         this.context = new Context(config, recovered, seed, nowNanos, witness);
         this.transitions = new Transitions(context);
         this.gate = new TermGate(context, transitions);
+        this.removal = new RemovalCheck(context, transitions);
         this.lastApplicable = context.log.commitIndex();
     }
 
@@ -52,11 +54,15 @@ public final class Roles {
             return;
         }
         context.beginStep(nowNanos, effects);
-        gate.receive(message);
+        if (!SenderFilter.isForThisNode(context, message) || !removal.receive(message)) {
+            gate.receive(message);
+            removal.observe(message);
+        }
         endStep(effects);
     }
 
     private void endStep(Effects effects) {
+        removal.endStep();
         context.endStep();
         SnapshotMeta install = effects.install();
         if (install != null) {
@@ -79,7 +85,13 @@ public final class Roles {
     }
 
     public long deadlineNanos() {
-        return context.repair.nextDeadlineNanos(transitions.role().deadlineNanos());
+        return removal.deadlineNanos(
+                context.repair.nextDeadlineNanos(transitions.role().deadlineNanos()));
+    }
+
+    /** See {@link RemovalCheck}. */
+    public boolean isRemoved() {
+        return removal.isRemoved();
     }
 
     /** Returns the membership in force, with the members after gaps of a damaged log as learners. */

@@ -35,11 +35,16 @@ final class SenderFilter {
         this.context = context;
     }
 
+    /** Returns whether a message is from another node, is addressed to this one, and has a valid term. */
+    static boolean isForThisNode(Context context, Message message) {
+        return !message.from().equals(context.self())
+                && !message.from().isNone()
+                && message.to().equals(context.self())
+                && message.term() >= 0;
+    }
+
     boolean accepts(Message message) {
-        if (message.from().equals(context.self())
-                || message.from().isNone()
-                || !message.to().equals(context.self())
-                || message.term() < 0) {
+        if (!isForThisNode(context, message)) {
             return false;
         }
         Membership membership = context.membership();

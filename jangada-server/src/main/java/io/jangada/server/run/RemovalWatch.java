@@ -1,8 +1,6 @@
 package io.jangada.server.run;
 
-import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -10,10 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Checks once per second whether this member was removed from the cluster, that is, whether a committed membership does
- * not contain it. Reports this once.
- */
+/** Checks once per second whether the node was removed from the cluster, and reports that once. */
 final class RemovalWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalWatch.class);
 
@@ -38,20 +33,11 @@ final class RemovalWatch {
     }
 
     private void look() {
-        if (removed()) {
+        if (node.status().removed()) {
             report();
         } else {
             begin();
         }
-    }
-
-    private boolean removed() {
-        NodeStatus status = node.status();
-        MembershipAt now = status.raft().membership();
-        return status.removed()
-                || (!now.membership().isNone()
-                        && !now.membership().isMember(self)
-                        && status.raft().commitIndex() >= now.index());
     }
 
     private void report() {

@@ -1,0 +1,181 @@
+package io.jangada.core.role;
+
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.ChangeResponse;
+import io.jangada.core.message.ForwardOutcome;
+import io.jangada.core.message.Message;
+import io.jangada.core.message.ReadIndexRequest;
+import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+
+/**
+ * Decides whether this node was removed from its group.
+ *
+ * <p>A committed membership without this node is no proof: a node that catches up also receives the memberships from
+ * before its addition, and these can even add and remove its id. A node is removed if it knows no leader and has one of
+ * two proofs:
+ *
+ * <ol>
+ *   <li>It saw its removal. The leader that appended the membership was replicating to this node before it committed
+ *       that entry, so the entry is not older than the addition of this node.
+ *   <li>A member reports a committed membership that lacks this node and is later than its addition. Leaders send
+ *       nothing to former members, so a node without a leader asks for this once per second.
+ * </ol>
+ *
+ * Question and answer change no term, vote or entry.
+ */
+final class RemovalCheck {
+    /** The request id of question and answer. No client request has it. */
+    private static final long REQUEST_ID = 0;
+
+    /** The term of a question. A version without this check ignores or rejects a request of this term. */
+    private static final long NO_TERM = 0;
+
+    private static final long INTERVAL_NANOS = 1_000_000_000;
+
+    private final Context context;
+    private final Transitions transitions;
+
+    /** The term of the latest append from a leader. */
+    private long appendTerm;
+    /** The commit index in the first append of that term. */
+    private long firstLeaderCommit;
+
+    private long highestLeaderCommit;
+    /** The index of the membership with which this node saw its removal; -1 if there is none. */
+    private long seenIndex = -1;
+
+    private boolean confirmed;
+    private boolean asking;
+    private long nextQuestionNanos;
+
+    RemovalCheck(Context context, Transitions transitions) {
+        this.context = context;
+        this.transitions = transitions;
+    }
+
+    boolean isRemoved() {
+        return !hasLeader() && (confirmed || sawRemoval());
+    }
+
+    private boolean hasLeader() {
+        return !transitions.role().leader().isNone();
+    }
+
+    /** Committed entries that this node lacks may have added it again. */
+    private boolean sawRemoval() {
+        return seenIndex == context.memberships.latest().index() && highestLeaderCommit <= context.log.commitIndex();
+    }
+
+    /** Handles a question or an answer. Returns false for all other messages. */
+    boolean receive(Message message) {
+        if (message instanceof ReadIndexRequest question && question.requestId() == REQUEST_ID) {
+            answer(question.from());
+            return true;
+        }
+        if (message instanceof ChangeResponse answer && answer.requestId() == REQUEST_ID) {
+            confirmed |= asking && isInSameGroup(answer.from()) && isAfterAddition(answer);
+            return true;
+        }
+        return false;
+    }
+
+    /** Records a message after the role has handled it. */
+    void observe(Message message) {
+        if (message instanceof AppendRequest append
+                && append.term() == context.term()
+                && append.from().equals(transitions.role().leader())) {
+            highestLeaderCommit = Math.max(highestLeaderCommit, append.leaderCommit());
+            if (appendTerm != append.term()) {
+                appendTerm = append.term();
+                firstLeaderCommit = append.leaderCommit();
+            }
+        }
+    }
+
+    /** Looks for a removal in the log, and asks the members if that is due. */
+    void endStep() {
+        if (hasLeader()) {
+            confirmed = false;
+            asking = false;
+            MembershipAt latest = context.memberships.latest();
+            if (isCommittedWithout(context.self()) && wasPresentAtCommit(latest.index())) {
+                seenIndex = latest.index();
+            }
+        } else if (isRemoved() || context.others().stream().noneMatch(this::isInSameGroup)) {
+            asking = false;
+        } else if (!asking || context.now() - nextQuestionNanos >= 0) {
+            if (asking) {
+                ask();
+            }
+            asking = true;
+            nextQuestionNanos = context.now() + INTERVAL_NANOS;
+        }
+    }
+
+    /** Returns the time of the next question, or {@code otherNanos} if that is earlier. */
+    long deadlineNanos(long otherNanos) {
+        return asking && nextQuestionNanos - otherNanos < 0 ? nextQuestionNanos : otherNanos;
+    }
+
+    /** Returns whether the latest membership is committed and lacks this node. */
+    private boolean isCommittedWithout(NodeId node) {
+        MembershipAt latest = context.memberships.latest();
+        return latest.index() <= context.log.commitIndex()
+                && !latest.membership().isMember(node)
+                && !latest.membership().isNone();
+    }
+
+    /** The commit index of a new leader can be outdated, so it dates only the entries of that leader's term. */
+    private boolean wasPresentAtCommit(long index) {
+        return transitions.role() instanceof Leader
+                || (appendTerm == context.term()
+                        && index > Math.max(firstLeaderCommit, context.log.baseIndex())
+                        && context.log.termAt(index) == appendTerm);
+    }
+
+    private boolean isInSameGroup(NodeId node) {
+        return context.incarnations.isInGroup(context.membership(), node);
+    }
+
+    private void ask() {
+        for (NodeId member : context.others()) {
+            if (isInSameGroup(member)) {
+                context.out().send(new ReadIndexRequest(context.self(), member, NO_TERM, REQUEST_ID));
+            }
+        }
+    }
+
+    private void answer(NodeId node) {
+        if (isCommittedWithout(node)) {
+            boolean leads = transitions.role() instanceof Leader;
+            context.sendAfterTerm(new ChangeResponse(
+                    context.self(),
+                    node,
+                    context.term(),
+                    REQUEST_ID,
+                    leads ? ForwardOutcome.REFUSED : ForwardOutcome.NOT_LEADER,
+                    leads ? ChangeRefusal.NOT_A_MEMBER : null,
+                    context.memberships.latest().index()));
+        }
+    }
+
+    private boolean isAfterAddition(ChangeResponse answer) {
+        MembershipAt own = context.memberships.latest();
+        if (!own.membership().isMember(context.self())) {
+            own = context.memberships.at(own.index() - 1);
+        }
+        if (hasThisFolder(own)) {
+            return answer.index() > own.index();
+        }
+        // This node may still lack the entry that adds it. Only a current leader certainly has that entry.
+        return answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
+    }
+
+    /** The id alone proves nothing: it can be from the settings, or from an addition before this node existed. */
+    private boolean hasThisFolder(MembershipAt at) {
+        long incarnation = context.config.options().incarnation();
+        return incarnation != 0 && at.membership().infoOf(context.self()).incarnation() == incarnation;
+    }
+}
