@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,28 @@ final class EmbeddedJangadaTest {
         try (EmbeddedJangada server =
                 EmbeddedJangada.builder().dataFolder(folder).start()) {
             assertThat(get(server.endpoint(), "color")).contains(base64("green"));
+        }
+    }
+
+    @Test
+    void anInterruptLeavesTheFolderAndThePortUsable(@TempDir Path folder) throws Exception {
+        EmbeddedJangada.Builder builder = EmbeddedJangada.builder().dataFolder(folder);
+        for (String color : List.of("green", "blue")) {
+            Thread.currentThread().interrupt();
+            try {
+                builder.start().close();
+            } catch (IllegalStateException e) {
+                assertThat(e).hasMessageContaining("Interrupted while waiting");
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+            EmbeddedJangada server = builder.start();
+            builder.port(server.endpoint().getPort());
+            put(server.endpoint(), color, color);
+            assertThat(get(server.endpoint(), "green")).contains("kvs");
+            Thread.currentThread().interrupt();
+            server.close();
+            assertThat(Thread.interrupted()).isTrue();
         }
     }
 

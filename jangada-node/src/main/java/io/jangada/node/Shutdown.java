@@ -94,9 +94,15 @@ final class Shutdown<R> {
 
     /** Waits for the callbacks of the requests that have failed. */
     void awaitCallbacks() {
+        boolean interrupted = false;
         while (!callbacks.isIdle() && untilNanos - System.nanoTime() > 0) {
             callbacks.addThreadIfStuck();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            // With the interrupt status set, the thread would not sleep.
+            interrupted |= Thread.interrupted();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
         callbacks.running().forEach(call -> report(call.what(), call.thread()));
         callbacks.nodeClosed();

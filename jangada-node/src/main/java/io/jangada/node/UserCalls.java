@@ -43,8 +43,9 @@ final class UserCalls {
     private volatile boolean abandoned;
 
     /**
-     * Makes {@link #end} clear the interrupt of the thread. User code may have set it, and the worker would then close
-     * the file that it reads next. Call this before the worker runs, and only if the node owns its threads.
+     * Makes {@link #end} clear the interrupt of the thread. User code may have set it, and that must not affect the
+     * next call of a state machine or a custom store. Call this before the worker runs, and only if the node owns its
+     * threads.
      */
     void clearInterrupts() {
         clearsInterrupts = true;

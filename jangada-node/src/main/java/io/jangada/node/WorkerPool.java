@@ -81,7 +81,8 @@ public final class WorkerPool implements AutoCloseable {
      * <ul>
      *   <li>A node has up to five tasks at a time, and four of them can block. With fewer free threads, a slow disk or
      *       state machine delays heartbeats.
-     *   <li>The executor must run each task that it accepts, and must not interrupt it: an interrupt closes the log.
+     *   <li>The executor must run each task that it accepts, and must not interrupt it: an interrupt could fail a state
+     *       machine or a custom store.
      *   <li>If the executor rejects a task or runs it on the calling thread, the pool logs a warning and uses a thread
      *       of its own.
      * </ul>
@@ -180,7 +181,7 @@ public final class WorkerPool implements AutoCloseable {
                 signalled = false;
                 running = Thread.currentThread();
             }
-            // User code may have interrupted this thread. With the interrupt set, reading a file would close it.
+            // User code may have interrupted this thread. That must not affect a custom store or other user code.
             boolean unused = Thread.interrupted();
             long deadlineNanos = Long.MAX_VALUE;
             try {

@@ -34,7 +34,7 @@ final class WorkerThread implements WorkerRunner {
     private void run() {
         while (!stopping) {
             signalled.set(false);
-            // User code may have interrupted this thread. With the interrupt set, reading a file would close it.
+            // User code may have interrupted this thread. The thread could not sleep then.
             boolean unused = Thread.interrupted();
             long deadline = worker.runOnce(clock.nanoTime());
             // The step may have parked and consumed the permit of stop(), so check the flag again before sleeping.

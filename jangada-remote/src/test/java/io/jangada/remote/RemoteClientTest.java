@@ -21,6 +21,7 @@ import io.jangada.api.error.SessionExpiredException;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionLimits;
 import io.jangada.testkit.net.FaultProxy;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,25 @@ class RemoteClientTest {
         assertThat(client.propose(bytes("a")).join()).isEqualTo("1");
         assertThat(client.propose(bytes("b")).join()).isEqualTo("2");
         assertThat(read(client, "lines")).isEqualTo("a,b");
+    }
+
+    @Test
+    void anInterruptFailsOnlyTheWaitForAConnection() throws Exception {
+        Thread.currentThread().interrupt();
+        InetSocketAddress server = group.serve(1);
+        assertThat(Thread.interrupted()).isTrue();
+        FaultProxy proxy = group.proxy(1);
+        proxy.hold();
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(ServedGroup.clientOf(proxy.address())::connect).isInstanceOf(InterruptedIOException.class);
+        assertThat(Thread.interrupted()).isTrue();
+
+        RemoteClient<String> client = group.connect(server);
+        Thread.currentThread().interrupt();
+        assertThat(client.propose(bytes("a")).join()).isEqualTo("1");
+        client.close();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(read(group.connect(server), "lines")).isEqualTo("a");
     }
 
     @Test

@@ -142,16 +142,20 @@ final class NetThreads {
      * ended.
      */
     private boolean awaitThreads() {
-        try {
-            for (Thread thread : running) {
-                thread.join(1_000);
-                if (thread.isAlive()) {
-                    return false;
+        boolean interrupted = false;
+        for (Thread thread : running) {
+            long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+            while (thread.isAlive() && untilNanos - System.nanoTime() > 0) {
+                try {
+                    TimeUnit.NANOSECONDS.timedJoin(thread, untilNanos - System.nanoTime());
+                } catch (InterruptedException e) {
+                    interrupted = true;
                 }
             }
-        } catch (InterruptedException e) {
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        return true;
+        return running.stream().noneMatch(Thread::isAlive);
     }
 }

@@ -3,7 +3,7 @@ package io.jangada.kv.engine;
 import io.jangada.api.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -216,7 +216,8 @@ record StoreFolder(Path folder) {
     }
 
     private static void sync(Path path, StandardOpenOption how) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, how)) {
+        // An interrupt of the caller would fail the sync of a FileChannel.
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, how)) {
             channel.force(true);
         }
     }

@@ -1,12 +1,13 @@
 package io.jangada.server.member;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,17 +119,16 @@ public final class IdentityFile {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         String lastLine = CHECKSUM + checksum(content, content.length) + "\n";
         Path staged = file.resolveSibling(FILE + ".tmp");
-        try (FileChannel out = FileChannel.open(
-                staged, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap((text + lastLine).getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
+        Files.writeString(staged, text + lastLine);
+        sync(staged, StandardOpenOption.WRITE);
         Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel names = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            names.force(true);
+        sync(requireNonNull(file.toAbsolutePath().getParent()), StandardOpenOption.READ);
+    }
+
+    private static void sync(Path path, StandardOpenOption how) throws IOException {
+        // An interrupt of the program that embeds the server would fail the sync of a FileChannel.
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, how)) {
+            channel.force(true);
         }
     }
 }

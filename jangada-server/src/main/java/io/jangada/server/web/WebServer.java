@@ -76,14 +76,10 @@ public final class WebServer implements AutoCloseable {
                                         floods.connected(addressOf(channel), channel.eventLoop()),
                                         limits.request())))
                         .bind(address.address())
-                        .sync()
+                        .syncUninterruptibly()
                         .channel());
             }
             return server;
-        } catch (InterruptedException e) {
-            server.stopListening();
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
         } catch (Throwable e) {
             server.stopListening();
             throw e;

@@ -2,7 +2,6 @@ package io.jangada.storage.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -23,10 +22,10 @@ final class BlockChannel {
      * Returns such a channel, or null if the file system does not support blocks of {@link Disk#BLOCK_BYTES}. An empty
      * file remains empty.
      */
-    static @Nullable FileChannel open(Path path, Disk disk) throws IOException {
-        FileChannel channel;
+    static @Nullable UninterruptibleChannel open(Path path, Disk disk) throws IOException {
+        UninterruptibleChannel channel;
         try {
-            channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, direct());
+            channel = UninterruptibleChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, direct());
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
             return none(path, e);
         }
@@ -53,7 +52,7 @@ final class BlockChannel {
     }
 
     /** Transfers one block. Some file systems accept the option, but then reject each transfer. */
-    private static void tryOut(FileChannel channel, ByteBuffer block) throws IOException {
+    private static void tryOut(UninterruptibleChannel channel, ByteBuffer block) throws IOException {
         if (channel.size() > 0) {
             channel.read(block, 0);
         } else {
@@ -62,7 +61,7 @@ final class BlockChannel {
         }
     }
 
-    private static @Nullable FileChannel none(Path path, Exception why) {
+    private static @Nullable UninterruptibleChannel none(Path path, Exception why) {
         LOG.debug("{} is written through the file cache: {}", path, why.toString());
         return null;
     }

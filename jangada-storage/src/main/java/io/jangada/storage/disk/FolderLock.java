@@ -3,7 +3,6 @@ package io.jangada.storage.disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +23,9 @@ final class FolderLock implements Closeable {
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
     private final Path path;
-    private final @Nullable FileChannel channel;
+    private final @Nullable UninterruptibleChannel channel;
 
-    private FolderLock(Path path, @Nullable FileChannel channel) {
+    private FolderLock(Path path, @Nullable UninterruptibleChannel channel) {
         this.path = path;
         this.channel = channel;
     }
@@ -37,9 +36,9 @@ final class FolderLock implements Closeable {
             throw new DiskLockedException(
                     path + " is held by this process (" + pid() + "), which already uses the folder");
         }
-        FileChannel channel = null;
+        UninterruptibleChannel channel = null;
         try {
-            channel = FileChannel.open(
+            channel = UninterruptibleChannel.open(
                     path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             if (tryLock(channel, false) == null) {
                 throw new DiskLockedException(path + " is held by process " + holder(channel));
@@ -60,10 +59,10 @@ final class FolderLock implements Closeable {
             throw new DiskLockedException(
                     path + " is held by this process (" + pid() + "), which already uses the folder");
         }
-        FileChannel channel = null;
+        UninterruptibleChannel channel = null;
         try {
             if (Files.exists(path)) {
-                channel = FileChannel.open(path, StandardOpenOption.READ);
+                channel = UninterruptibleChannel.open(path, StandardOpenOption.READ);
                 if (tryLock(channel, true) == null) {
                     throw new DiskLockedException(path + " is held by process " + holder(channel));
                 }
@@ -75,22 +74,22 @@ final class FolderLock implements Closeable {
         }
     }
 
-    private static @Nullable FileLock tryLock(FileChannel channel, boolean shared) throws IOException {
+    private static @Nullable FileLock tryLock(UninterruptibleChannel channel, boolean shared) throws IOException {
         try {
-            return channel.tryLock(0, Long.MAX_VALUE, shared);
+            return channel.tryLock(shared);
         } catch (OverlappingFileLockException e) {
             return null; // another class loader in this process holds it
         }
     }
 
-    private static void abandon(Path path, @Nullable FileChannel channel) throws IOException {
+    private static void abandon(Path path, @Nullable UninterruptibleChannel channel) throws IOException {
         HELD.remove(path);
         if (channel != null) {
             channel.close();
         }
     }
 
-    private static String holder(FileChannel channel) throws IOException {
+    private static String holder(UninterruptibleChannel channel) throws IOException {
         ByteBuffer text = ByteBuffer.allocate(20);
         channel.read(text, 0);
         String pid = new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();

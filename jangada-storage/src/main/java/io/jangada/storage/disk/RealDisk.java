@@ -3,7 +3,6 @@ package io.jangada.storage.disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -13,9 +12,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A folder in the file system. */
+/** A folder in the file system. Its operations and files ignore interrupts, and keep the interrupt status. */
 public final class RealDisk implements Disk {
-    private static final boolean WINDOWS =
+    static final boolean WINDOWS =
             System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
 
     private final Path folder;
@@ -77,7 +76,7 @@ public final class RealDisk implements Disk {
     @Override
     public DiskFile openForBlocks(String name) throws IOException {
         Path path = located(name);
-        FileChannel channel = channel(path, StandardOpenOption.WRITE);
+        UninterruptibleChannel channel = channel(path, StandardOpenOption.WRITE);
         return new RealFile(path, channel, BlockChannel.open(path, this));
     }
 
@@ -91,9 +90,9 @@ public final class RealDisk implements Disk {
         return new RealFile(path, channel(path, how), null);
     }
 
-    private static FileChannel channel(Path path, StandardOpenOption how) throws IOException {
+    private static UninterruptibleChannel channel(Path path, StandardOpenOption how) throws IOException {
         try {
-            return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, how);
+            return UninterruptibleChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, how);
         } catch (IOException e) {
             throw failure(how == StandardOpenOption.CREATE_NEW ? "create" : "open", path, e);
         }
@@ -163,7 +162,7 @@ public final class RealDisk implements Disk {
         if (WINDOWS) {
             return; // Windows cannot open a folder, and its file system keeps the order of name changes
         }
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+        try (UninterruptibleChannel channel = UninterruptibleChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
             throw failure("sync folder", folder, e);

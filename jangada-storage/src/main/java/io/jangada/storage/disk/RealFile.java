@@ -2,21 +2,17 @@ package io.jangada.storage.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A file in the file system. An interrupt of a thread that uses the file closes it, so the journal thread must not be
- * interrupted.
- */
+/** A file in the file system. */
 final class RealFile implements DiskFile {
     private final Path path;
-    private final FileChannel channel;
+    private final UninterruptibleChannel channel;
     /** A channel to the same file that bypasses the file cache, for whole blocks. */
-    private final @Nullable FileChannel blocks;
+    private final @Nullable UninterruptibleChannel blocks;
 
-    RealFile(Path path, FileChannel channel, @Nullable FileChannel blocks) {
+    RealFile(Path path, UninterruptibleChannel channel, @Nullable UninterruptibleChannel blocks) {
         this.path = path;
         this.channel = channel;
         this.blocks = blocks;
@@ -61,7 +57,7 @@ final class RealFile implements DiskFile {
     }
 
     /** Returns the channel for a transfer of the remaining bytes at this offset. */
-    private FileChannel channelFor(ByteBuffer memory, long position) {
+    private UninterruptibleChannel channelFor(ByteBuffer memory, long position) {
         boolean whole = position % Disk.BLOCK_BYTES == 0
                 && memory.remaining() % Disk.BLOCK_BYTES == 0
                 && memory.isDirect()

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads entries while the log is being written, and checks each record again. Thread-safe.
  *
- * <p>A reader opens its own files. So an interrupt of its thread does not close the file of the writer. The last file
- * stays open for the next read.
+ * <p>A reader opens its own files. The last file stays open for the next read.
  */
 public final class LogReader implements Closeable {
     private static final int MIN_WINDOW_BYTES = 8 << 10;

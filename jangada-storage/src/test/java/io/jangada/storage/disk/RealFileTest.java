@@ -3,11 +3,11 @@ package io.jangada.storage.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -155,6 +155,29 @@ class RealFileTest {
     }
 
     @Test
+    void anInterruptClosesNoFileAndReleasesNoLock() throws IOException {
+        Thread.currentThread().interrupt();
+        try {
+            RealDisk disk = RealDisk.open(folder.resolve("new"));
+            disk.create("file").close();
+            Closeable lock = disk.lock("lock");
+            try (lock;
+                    DiskFile file = disk.openForBlocks("file")) {
+                file.write(disk.allocate(Disk.BLOCK_BYTES), 0);
+                file.write(ByteBuffer.allocate(10), Disk.BLOCK_BYTES);
+                file.truncate(Disk.BLOCK_BYTES + 5);
+                file.force(true);
+                disk.sync();
+                assertThat(file.read(disk.allocate(FILE_BYTES), 0)).isEqualTo(file.size());
+                assertThat(file.size()).isEqualTo(Disk.BLOCK_BYTES + 5);
+                assertThatThrownBy(() -> disk.lock("lock")).isInstanceOf(DiskLockedException.class);
+            }
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
     void allocatedMemoryIsAlignedToBlocks() throws IOException {
         RealDisk disk = RealDisk.open(folder);
         for (int bytes : new int[] {Disk.BLOCK_BYTES, Disk.BLOCK_BYTES + 1, 1 << 20}) {
@@ -209,7 +232,8 @@ class RealFileTest {
     void withoutADirectChannelEverythingUsesTheFileCache() throws IOException {
         RealDisk disk = RealDisk.open(folder);
         Path path = Files.write(folder.resolve("file"), new byte[FILE_BYTES]);
-        FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        UninterruptibleChannel channel =
+                UninterruptibleChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
         byte[] content = new byte[FILE_BYTES];
         new Random(21).nextBytes(content);
         try (RealFile file = new RealFile(path, channel, null)) {
