@@ -11,6 +11,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
+import io.jangada.node.Restore;
 import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +74,7 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
 
     @Override
     public void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {
-        GroupRestore.run(node, snapshots, requireNonNull(exported, "exported"), requireNonNull(timeout, "timeout"));
+        Restore.run(node, PortableSnapshot.asBackup(exported), timeout);
     }
 
     /**

@@ -203,17 +203,29 @@ public interface RaftNode<R> extends AutoCloseable {
     }
 
     /**
-     * Replaces the state of the whole group by an exported snapshot. Call this on the leader. Blocks until all voters
-     * have the new state.
+     * Replaces the state of the whole group by an exported snapshot. Call this on the leader. Blocks until a majority
+     * has the backup and this node has applied it. The other members follow, as with a command.
      *
-     * <p>Stop the clients first: commands that are committed during this call are lost, although they are acknowledged.
-     * Meanwhile, this node is the only voter, so the group depends on it. If the call fails, look at the membership in
-     * the {@link #status}, and add the missing voters with {@link #changeMembership}.
+     * <ul>
+     *   <li>During the call, the group rejects commands with an {@link io.jangada.api.error.OverloadedException}. It
+     *       serves reads from the previous state.
+     *   <li>If the call fails, the state is unchanged, now and after any restart. The only exception is an
+     *       {@link io.jangada.api.error.OutcomeUnknownException}: then either all members keep the previous state, or
+     *       all get the new one.
+     *   <li>The membership is unchanged. Log indexes continue, whatever the index of the backup is.
+     *   <li>The log of each member holds the whole backup until the member has applied it.
+     * </ul>
      *
-     * @param exported the output of {@link #exportSnapshot}. The caller closes it
-     * @param timeout the time until the call fails. It includes sending the state to all voters
-     * @throws IOException if the snapshot is damaged, or the disk fails. The state is unchanged then
-     * @throws io.jangada.api.error.RaftException if this node does not lead, or a step does not end in time
+     * @param exported the output of {@link #exportSnapshot}. Another thread reads it. The caller closes it
+     * @param timeout the time until the call fails, even if reading the stream blocks
+     * @throws IOException if the backup is damaged or unreadable, if the state machine rejects it, or if the calling
+     *     thread is interrupted
+     * @throws io.jangada.api.error.NotLeaderException if this node does not lead
+     * @throws io.jangada.api.error.SnapshotFailedException if the time runs out, if the leader cannot take a snapshot
+     *     of the previous state, or if a member runs a version that cannot read a backup from the log
+     * @throws io.jangada.api.error.OverloadedException if another restore is running, or the disk is nearly full
+     * @throws io.jangada.api.error.OutcomeUnknownException if the call ends while the backup is being committed or
+     *     applied
      * @throws UnsupportedOperationException if this class of nodes does not implement the method
      */
     default void restoreSnapshot(InputStream exported, Duration timeout) throws IOException {

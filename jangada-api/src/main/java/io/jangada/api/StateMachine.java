@@ -45,8 +45,7 @@ public interface StateMachine<R> {
      * Returns the index of the last entry whose effects are in the state machine's own durable storage. Store it
      * atomically with these effects. The node then applies only later entries.
      *
-     * <p>Returns 0 if the state is in memory: the node then restores it from its snapshot and log. Called once, at the
-     * start.
+     * <p>Returns 0 if the state is in memory: the node then restores it from its snapshot and log. Called at the start.
      */
     default long lastApplied() {
         return 0;
@@ -147,6 +146,15 @@ public interface StateMachine<R> {
      * <p>A durable state machine does this atomically: after a crash, it has the old state or the new one.
      * {@link #lastApplied} then returns {@code index}.
      *
+     * <p>For {@link RaftNode#restoreSnapshot}, the state is a backup, which can be of another group or program:
+     *
+     * <ul>
+     *   <li>To reject it, throw any exception. The leader tests the backup before any other member gets this call.
+     *   <li>To undo that test, the leader restores its previous snapshot. So this method must work after it has thrown
+     *       an exception, and with a lower index than in the previous call.
+     *   <li>{@code index} is the position of the backup in this group's log, and not that at which it was taken.
+     * </ul>
+     *
      * @param index the index of the last entry whose effects are in the snapshot
      * @param term the term of that entry
      * @param state the bytes that {@link StateSnapshot#writeTo} has written, verified by checksums
@@ -160,7 +168,8 @@ public interface StateMachine<R> {
      * Replaces the whole state, as {@link #restore} does, by a snapshot that consists of files.
      *
      * @param files the files that {@link StateSnapshot#files} has returned, with the same names and contents, verified
-     *     by checksums. They exist until this method returns: link or copy those that you need, and write to none
+     *     by checksums. They exist until this method returns: link or copy those that you need, and write to none. The
+     *     files of a backup have no {@linkplain StateFile#path path}, so they must be copied
      */
     default void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
         throw new UnsupportedOperationException("Cannot restore the snapshot at index " + index + ": "

@@ -70,6 +70,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
 
     private @Nullable ApplyBatch batch;
     private boolean failed;
+    private boolean restoreFailed;
     private boolean closed;
 
     private KeyValueStore(Engine engine, StoreThreads threads, LongSupplier nanoClock) {
@@ -281,15 +282,17 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     }
 
     private void replace(LogPosition last, Replacement replacement) throws IOException {
-        requireBetweenRuns();
-        failed = true;
+        if (closed || !restoreFailed) { // A node undoes a rejected backup with another restore.
+            requireBetweenRuns();
+        }
+        failed = restoreFailed = true;
         Generation old = generations.current();
         old.compaction().stop();
         Engine fresh = replacement.of(old.engine());
         tables.reset(fresh);
         generations.replace(fresh);
         applied = last;
-        failed = false;
+        failed = restoreFailed = false;
         stateReplaced();
     }
 

@@ -3,7 +3,9 @@ package io.jangada.node;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Timers;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
@@ -58,7 +60,8 @@ final class Applier<R> implements Worker {
         this.inbox = inbox;
         this.trigger = trigger;
         this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
-        this.machine = new MachineCalls<>(stateMachine, calls, requests);
+        this.machine =
+                new MachineCalls<>(stateMachine, calls, requests, new Restores(stateMachine, ports, calls, trigger));
         this.timer = new ApplyTimer(meters);
         this.lastIndex = recovery.stateMachineIndex();
         this.appliedIndex = recovery.stateMachineIndex();
@@ -94,11 +97,6 @@ final class Applier<R> implements Worker {
         return requests.readCount();
     }
 
-    /** Returns whether this is the newest snapshot in the store. Thread-safe. */
-    boolean hasNewest(SnapshotMeta snapshot) {
-        return ports.snapshots().newest().filter(snapshot::equals).isPresent();
-    }
-
     /** Returns whether this node has no state. Thread-safe. */
     boolean isWitness() {
         return machine.isWitness();
@@ -130,6 +128,12 @@ final class Applier<R> implements Worker {
     /** Queues a snapshot that replaces the state. */
     void install(SnapshotMeta snapshot) {
         submit(new ApplyQueue.Install<>(snapshot));
+    }
+
+    /** Requests the trial of a backup whose pieces have been queued. */
+    void tryBackup(Restores.Trial trial) {
+        machine.restores().request(trial);
+        signal.run();
     }
 
     /** Queues a read, which runs when its index is applied. Thread-safe. */
@@ -175,8 +179,11 @@ final class Applier<R> implements Worker {
                     restore(install.snapshot());
                 }
             }
+            if (machine.restores().isOpen()) {
+                runTrial();
+            }
             endBatch();
-            return trigger.deadlineNanos();
+            return machine.restores().isOpen() ? machine.restores().deadlineNanos() : trigger.deadlineNanos();
         } catch (UserCalls.AbandonedException e) {
             failAll(RequestErrors::closed);
         } catch (Throwable e) {
@@ -186,6 +193,15 @@ final class Applier<R> implements Worker {
             failAll(failure::toException);
         }
         return Long.MAX_VALUE;
+    }
+
+    private void runTrial() throws IOException {
+        endBatch();
+        try {
+            machine.restores().runTrial(lastIndex, lastTerm);
+        } catch (IOException e) {
+            restoreNewer(lastIndex, e);
+        }
     }
 
     private void apply(ApplyQueue.Commit<R> commit) throws IOException {
@@ -209,7 +225,14 @@ final class Applier<R> implements Worker {
             if (entries.isEmpty()) {
                 return; // A snapshot has replaced them.
             }
-            entries.forEach(trigger::reread);
+            for (Entry entry : entries) {
+                trigger.reread(entry);
+                if (entry.index() == lastIndex && LoggedBackup.isPiece(entry)) {
+                    // The state is that of a trial. The start could not see that, because the log had lost this entry.
+                    lastIndex = 0;
+                    restore(Restores.wayBackAfterCrash(ports.snapshots()));
+                }
+            }
         }
     }
 
@@ -231,17 +254,25 @@ final class Applier<R> implements Worker {
         }
     }
 
-    private void apply(Entry entry) {
+    private void apply(Entry entry) throws IOException {
         if (entry.index() <= lastIndex) {
             return; // A restored snapshot contains it.
         }
         if (entry.index() != lastIndex + 1) {
             throw Invariants.violated("entry " + entry + " follows applied entry " + lastIndex);
         }
+        if (entry.type() == EntryType.RESTORE && !machine.restores().isOpen()) {
+            endBatch();
+        }
         if (lastIndex == appliedIndex) {
             timer.batchStarts();
         }
-        machine.apply(entry);
+        try {
+            machine.apply(entry);
+        } catch (IOException e) {
+            restoreNewer(lastIndex, e);
+            return;
+        }
         lastIndex = entry.index();
         lastTerm = entry.term();
         trigger.applied(entry);
@@ -260,14 +291,23 @@ final class Applier<R> implements Worker {
 
     /** Makes the effects of the applied entries visible. */
     private void endBatch() {
+        boolean restoring = machine.restores().isOpen();
         if (lastIndex > appliedIndex) {
-            publishTimer(machine.endBatch(lastIndex, lastTerm));
+            if (!restoring) {
+                publishTimer(machine.endBatch(lastIndex, lastTerm));
+            }
             failReplaced();
             timer.batchEnded(lastIndex - appliedIndex, lastIndex);
             appliedIndex = lastIndex;
         }
         requests.deliverResults();
-        requests.runReads(appliedIndex);
+        if (!machine.restores().isTentative()) {
+            requests.runReads(appliedIndex);
+        }
+        if (restoring) {
+            trigger.failAll(() -> new SnapshotFailedException("the group restores a backup; retry after it", null));
+            return;
+        }
         calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
         try {
             trigger.batchEnded(appliedIndex, ports.clock());
@@ -294,9 +334,9 @@ final class Applier<R> implements Worker {
         endBatch();
         long startNanos = ports.clock().nanoTime();
         try {
-            machine.restore(snapshot, ports.snapshots());
+            machine.restore(snapshot);
         } catch (IOException e) {
-            restoreNewer(snapshot, e);
+            restoreNewer(snapshot.index(), e);
             return;
         }
         timer.restored(snapshot.sizeBytes(), startNanos);
@@ -307,15 +347,14 @@ final class Applier<R> implements Worker {
     }
 
     /**
-     * Restores a newer snapshot if there is one. A leader may have sent it while the unreadable one waited to be
-     * restored, and the store deletes old snapshots.
+     * Restores a snapshot after this index if there is one. A leader may have sent it meanwhile, which deletes old
+     * snapshots and the pieces of a backup.
      */
-    private void restoreNewer(SnapshotMeta unreadable, IOException why) throws IOException {
-        SnapshotMeta newest = ports.snapshots().newest().orElse(unreadable);
-        if (newest.index() <= unreadable.index()) {
-            throw why;
-        }
-        restore(newest);
+    private void restoreNewer(long index, IOException why) throws IOException {
+        restore(ports.snapshots()
+                .newest()
+                .filter(newest -> newest.index() > index)
+                .orElseThrow(() -> why));
     }
 
     /**

@@ -55,6 +55,11 @@ final class GroupTransport implements Transport {
             }
 
             @Override
+            public void peerReadsRestores(NodeId peer, boolean reads) {
+                receiver.peerReadsRestores(peer, reads);
+            }
+
+            @Override
             public void notSent(Message message) {
                 receiver.notSent(message);
             }

@@ -3,7 +3,6 @@ package io.jangada.node;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Queue;
@@ -45,9 +44,6 @@ final class Inbox<R> {
     /** The transport has dropped this message, so the peer will never receive it. */
     record NotSent(Message message) implements Report {}
 
-    /** The log and the state are to be replaced by a snapshot that the store has. */
-    record ReplaceBy(SnapshotMeta stored) implements Report {}
-
     /** The user has changed settings. */
     record Reconfigured(NodeConfig config) implements Report {}
 
@@ -70,6 +66,7 @@ final class Inbox<R> {
     private final AtomicInteger batched = new AtomicInteger();
 
     private final CommandBatching batching = new CommandBatching();
+    private final RestoreRequests restores = new RestoreRequests();
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
     private volatile Runnable signal = () -> {};
 
@@ -109,6 +106,10 @@ final class Inbox<R> {
             signal.run();
         }
         return true;
+    }
+
+    RestoreRequests restores() {
+        return restores;
     }
 
     CommandBatching batching() {
@@ -208,10 +209,6 @@ final class Inbox<R> {
     void connected(NodeId peer, long incarnation, boolean readsIdentity) {
         event(new Event.PeerConnected(peer, incarnation, readsIdentity));
         report(new Connected(peer));
-    }
-
-    void replaceBy(SnapshotMeta stored) {
-        report(new ReplaceBy(stored));
     }
 
     void reconfigured(NodeConfig config) {

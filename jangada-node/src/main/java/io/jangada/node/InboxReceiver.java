@@ -28,6 +28,11 @@ record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
     }
 
     @Override
+    public void peerReadsRestores(NodeId peer, boolean reads) {
+        inbox.restores().peerReadsRestores(peer, reads);
+    }
+
+    @Override
     public void notSent(Message message) {
         if (Redelivery.isRequestOrAnswer(message)) {
             inbox.notSent(message);

@@ -11,6 +11,7 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
+import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -75,6 +77,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         boolean hosted = ports.transport() instanceof GroupTransport;
         this.inbox = new Inbox<>(initial.inboxCapacity(), hosted);
         this.config = new CurrentConfig(initial, hosted, inbox::reconfigured);
+        Restores.undoAfterCrash(stateMachine, ports);
         Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine);
         Raft raft = stateMachine instanceof Witness
                 ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime())
@@ -387,21 +390,24 @@ public final class LocalNode<R> implements CommandIntake<R> {
     }
 
     /**
-     * Replaces the log and the state of this node by a snapshot that its store already has. If it leads, it steps down,
-     * and leads again after the next election.
+     * Starts to replace the state of the group, as {@link #restoreSnapshot} does, without waiting.
      *
-     * <p>Has no effect unless this node is the only voter of its group, and the snapshot is of its current term and has
-     * a higher index than its log. Only then can no node have other committed entries.
-     *
-     * @throws IllegalArgumentException if this is not the newest snapshot in the store
+     * @param reader runs the calls of the backup, which can block
      */
+    public Restore restore(Backup backup, Executor reader, Duration timeout) {
+        Restore restore = new Restore(backup, reader, deadlineNanos(Arguments.requirePositive("timeout", timeout)));
+        restore.future.attach(callbacks, workers.applier().calls());
+        inbox.restores().submit(restore);
+        inbox.wake();
+        lifecycle.requestQueued();
+        return restore;
+    }
+
+    /** @deprecated always throws {@link UnsupportedOperationException}. Use {@link #restore} */
+    @Deprecated
     public void replaceBy(SnapshotMeta stored) {
         requireNonNull(stored, "stored");
-        if (!workers.applier().hasNewest(stored)) {
-            throw new IllegalArgumentException(
-                    "stored is " + stored + ", which is not the newest snapshot of this node. Store it first");
-        }
-        inbox.replaceBy(stored);
+        throw new UnsupportedOperationException("Cannot replace the log by a snapshot: it is unsafe. Use restore");
     }
 
     /** Takes a new snapshot at once, because a follower waits for one and the newest is unreadable. */

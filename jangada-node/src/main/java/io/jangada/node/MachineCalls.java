@@ -3,14 +3,12 @@ package io.jangada.node;
 import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
-import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,11 +30,13 @@ final class MachineCalls<R> {
 
     private final UserCalls calls;
     private final WaitingRequests<R> requests;
+    private final Restores restores;
     private final List<Entry> held = new ArrayList<>();
     private long heldBytes;
     private @Nullable String failedCall;
 
-    MachineCalls(StateMachine<R> stateMachine, UserCalls calls, WaitingRequests<R> requests) {
+    MachineCalls(StateMachine<R> stateMachine, UserCalls calls, WaitingRequests<R> requests, Restores restores) {
+        this.restores = restores;
         this.stateMachine = stateMachine;
         this.batching = stateMachine instanceof BatchingStateMachine<R> same ? same : null;
         this.calls = calls;
@@ -46,6 +46,10 @@ final class MachineCalls<R> {
     /** Returns whether there is no state. Thread-safe. */
     boolean isWitness() {
         return stateMachine instanceof Witness;
+    }
+
+    Restores restores() {
+        return restores;
     }
 
     /** Describes the commands on which the state machine has failed. */
@@ -59,9 +63,12 @@ final class MachineCalls<R> {
     }
 
     /** Applies an entry, now or until {@link #endBatch} returns. */
-    void apply(Entry entry) {
+    void apply(Entry entry) throws IOException {
         if (isWitness()) {
             return;
+        }
+        if (entry.type() == EntryType.RESTORE || restores.isOpen()) {
+            restores.apply(entry);
         }
         if (entry.type() != EntryType.COMMAND) {
             applyHeld();
@@ -165,23 +172,9 @@ final class MachineCalls<R> {
         }
     }
 
-    void restore(SnapshotMeta snapshot, SnapshotStore store) throws IOException {
-        if (isWitness()) {
-            return;
-        }
-        calls.begin(UserCalls.RESTORE);
-        try {
-            if (snapshot.inFiles()) {
-                try (SnapshotStore.HeldFiles state = store.openFiles(snapshot)) {
-                    stateMachine.restoreFiles(snapshot.index(), snapshot.term(), state.files());
-                }
-            } else {
-                try (InputStream state = store.open(snapshot)) {
-                    stateMachine.restore(snapshot.index(), snapshot.term(), state);
-                }
-            }
-        } finally {
-            calls.end();
+    void restore(SnapshotMeta snapshot) throws IOException {
+        if (!isWitness()) {
+            restores.restore(snapshot);
         }
     }
 }

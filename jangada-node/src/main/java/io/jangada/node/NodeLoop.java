@@ -150,6 +150,10 @@ final class NodeLoop<R> implements Worker {
         timers.turnStarts();
         takeReports();
         takeMessages();
+        if (failure == null) {
+            // Before the commands, so that those which follow the call of a restore are rejected.
+            intake.restores().run(clock.nanoTime());
+        }
         intake.takeAll();
         if (failure == null) {
             // Reads that need no round of heartbeats are ready without a step.
@@ -165,7 +169,7 @@ final class NodeLoop<R> implements Worker {
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
-        return intake.times().run(nowNanos);
+        return Math.min(intake.times().run(nowNanos), intake.restores().deadlineNanos(nowNanos));
     }
 
     private void takeReports() {
@@ -184,8 +188,6 @@ final class NodeLoop<R> implements Worker {
                 fail(failed.what(), failed.cause());
             } else if (report instanceof Inbox.Reconfigured changed) {
                 configure(changed.config());
-            } else if (report instanceof Inbox.ReplaceBy replacement) {
-                StateReplacement.run(replacement.stored(), this);
             } else {
                 intake.redelivery().take(report);
             }

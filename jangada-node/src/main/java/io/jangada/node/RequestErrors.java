@@ -24,7 +24,10 @@ final class RequestErrors {
     static RaftException of(Effects.Refused refused) {
         return switch (refused.reason()) {
             case NOT_LEADER, NOT_NOW -> new NotLeaderException(refused.leader());
-            case OVERLOADED -> overloaded();
+            case OVERLOADED ->
+                new OverloadedException(
+                        "the leader restores a backup, or has as much unfinished work as its limits allow; retry after"
+                                + " a pause");
             case NO_SPACE ->
                 new OverloadedException(
                         OverloadedException.Limit.SPACE,

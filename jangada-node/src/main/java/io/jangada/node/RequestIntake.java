@@ -33,6 +33,7 @@ final class RequestIntake<R> {
     private final NodeLoop<R> loop;
     private final Redelivery<R> redelivery;
     private final TimeEntries times;
+    private final RestoreIntake restores;
 
     RequestIntake(
             NodeConfig config,
@@ -49,7 +50,12 @@ final class RequestIntake<R> {
         this.clock = clock;
         this.loop = loop;
         this.redelivery = new Redelivery<>(executor, this, clock, loop);
+        this.restores = new RestoreIntake(config, loop, executor.applier(), inbox);
         this.times = new TimeEntries(loop, executor.applier(), clock);
+    }
+
+    RestoreIntake restores() {
+        return restores;
     }
 
     TimeEntries times() {
@@ -235,6 +241,7 @@ final class RequestIntake<R> {
     /** Fails all requests in the inbox. */
     void failAll(Supplier<RaftException> why) {
         inbox.batching().stop();
+        restores.fail(why);
         for (Inbox.Ordered<R> next = inbox.pollProposal(); next != null; next = inbox.pollProposal()) {
             if (next instanceof Request.Propose<R> first) {
                 forEachInBatch(first, command -> command.fail(why.get()));

@@ -43,6 +43,8 @@ final class SnapshotTrigger {
     private MembershipAt membership;
     /** The last index for which {@link #membership} is known. It is less than {@link #index} only after log damage. */
     private long membershipKnownTo;
+    /** The index up to which a snapshot is due that leaves no entries in the log; 0 if there is none. */
+    private long compactTo;
 
     SnapshotTrigger(
             StateMachine<?> stateMachine,
@@ -106,6 +108,11 @@ final class SnapshotTrigger {
         updateMembership(entry);
     }
 
+    /** Makes a snapshot due that removes the entries up to this index, because they are pieces of a backup. */
+    void compactSoon(long toIndex) {
+        compactTo = toIndex;
+    }
+
     /** Returns the index of the last entry in the state. */
     long index() {
         return index;
@@ -162,11 +169,13 @@ final class SnapshotTrigger {
 
     /** Takes a snapshot if one is due or requested. The state is that after the entry {@code appliedIndex}. */
     void batchEnded(long appliedIndex, Clock clock) {
-        boolean due = schedule.check(index, clock) && term > 0;
+        boolean due = (schedule.check(index, clock) || compactTo > 0) && term > 0;
         if (appliedIndex < index || writer.isBusy() || !(due || isRequested())) {
             return;
         }
         List<RequestFuture<SnapshotMeta>> waiting = takeRequests();
+        long largeBefore = Math.max(tail.largeBefore(), compactTo);
+        compactTo = 0;
         Optional<SnapshotMeta> newest = store.newest();
         if (stateMachine instanceof Witness) {
             schedule.restart(index);
@@ -183,11 +192,11 @@ final class SnapshotTrigger {
                             + " when the node has caught up",
                     null);
         } else {
-            begin(waiting);
+            begin(waiting, largeBefore);
         }
     }
 
-    private void begin(List<RequestFuture<SnapshotMeta>> waiting) {
+    private void begin(List<RequestFuture<SnapshotMeta>> waiting, long largeBefore) {
         // The count restarts with the attempt, so that the policy does not repeat a failed snapshot at once.
         schedule.restart(index);
         Optional<StateSnapshot> state;
@@ -198,7 +207,7 @@ final class SnapshotTrigger {
             throw e;
         }
         if (state.isPresent()) {
-            writer.write(new SnapshotWriter.Job(index, term, membership, state.get(), tail.largeBefore(), waiting));
+            writer.write(new SnapshotWriter.Job(index, term, membership, state.get(), largeBefore, waiting));
         } else {
             fail(waiting, "the state machine does not support snapshots; implement snapshot() and restore()", null);
         }

@@ -63,7 +63,7 @@ class ArgumentsTest {
         assertMissing("commands", () -> node.proposeAll(missing()));
         assertMissing("commands", () -> node.proposeAll(Arrays.asList(Group.bytes("a"), missing())));
         assertMissing("timeout", () -> node.barrier(missing()));
-        assertMissing("stored", () -> node.replaceBy(missing()));
+        assertMissing("backup", () -> node.restore(missing(), Runnable::run, Duration.ofSeconds(1)));
         assertMissing("query", () -> node.read(missing()));
         assertMissing("query", () -> node.read(ReadLevel.LOCAL, missing()));
         assertMissing("level", () -> node.read(missing(), () -> 1));

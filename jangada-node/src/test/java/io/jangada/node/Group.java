@@ -51,6 +51,7 @@ final class Group {
         long lastApplied;
         long lastAppliedTerm;
         int restored;
+        Runnable afterRestore = () -> {};
         int snapshotsAsked;
         int snapshotsHeld;
 
@@ -119,12 +120,20 @@ final class Group {
         public void restore(long index, long term, InputStream state) throws IOException {
             String text = new String(state.readAllBytes(), StandardCharsets.UTF_8);
             applied.clear();
+            if (text.contains("unreadable")) {
+                applied.add("half of a backup");
+                throw new IOException("unknown format");
+            }
+            if (text.contains("illegal")) {
+                throw new IllegalStateException("unknown format");
+            }
             if (!text.isEmpty()) {
                 applied.addAll(Arrays.asList(text.split(",", -1)));
             }
             lastApplied = index;
             lastAppliedTerm = term;
             restored++;
+            afterRestore.run();
         }
     }
 

@@ -64,6 +64,8 @@ final class SessionTable {
     }
 
     void open(long sessionId) {
+        // A backup of another group can contain a session with this index.
+        close(sessionId);
         sessions.put(sessionId, new SessionState(logTimeMillis, 0));
     }
 

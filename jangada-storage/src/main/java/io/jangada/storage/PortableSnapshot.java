@@ -1,7 +1,9 @@
 package io.jangada.storage;
 
+import static io.jangada.storage.snapshot.ExportedContent.damaged;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
@@ -10,10 +12,12 @@ import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.format.Checksum;
+import io.jangada.storage.snapshot.ExportedContent;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot as one stream that does not depend on the folder and the group from which it comes.
@@ -101,8 +105,23 @@ public final class PortableSnapshot {
                 in);
     }
 
-    private static IOException damaged(String why) {
-        return new IOException("Cannot read the snapshot: " + why + ". The file is damaged; use another copy");
+    /**
+     * Returns the state in a stream that {@link #export} has written, for a restore. Reads nothing before the first
+     * piece is requested. The caller closes the stream.
+     */
+    public static Backup asBackup(InputStream exported) {
+        requireNonNull(exported, "exported");
+        return new Backup() {
+            private @Nullable Backup content;
+
+            @Override
+            public @Nullable Piece next(int maxBytes) throws IOException {
+                if (content == null) {
+                    content = new ExportedContent(open(exported).meta(), exported);
+                }
+                return content.next(maxBytes);
+            }
+        };
     }
 
     /** Returns the index, term and membership at which the snapshot was taken, and the size of its content. */

@@ -49,6 +49,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     private @Nullable GroupIdentities peerGroups;
 
     private boolean peerReadsWitnesses;
+    private boolean peerReadsRestores;
 
     private String end = "closed by the peer";
 
@@ -83,6 +84,10 @@ final class OutgoingConnection extends ByteToMessageDecoder {
 
     boolean peerReadsWitnesses() {
         return peerReadsWitnesses;
+    }
+
+    boolean peerReadsRestores() {
+        return peerReadsRestores;
     }
 
     /** Returns whether the peer can read a membership with a group identity. */
@@ -184,6 +189,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         }
         peerIncarnation = reply.incarnation();
         peerGroups = GroupIdentities.ofText(reply.text());
+        peerReadsRestores = GroupIdentities.announcesRestores(reply.text());
         peerReadsWitnesses = GroupIdentities.announcesWitnesses(reply.text());
         String reasonToClose = reasonToClose();
         if (reasonToClose != null) {

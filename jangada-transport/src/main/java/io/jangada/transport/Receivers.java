@@ -60,6 +60,7 @@ final class Receivers {
 
     void peerConnected(MessageReceiver receiver, NodeId peer, OutgoingConnection connection) {
         try {
+            receiver.peerReadsRestores(peer, connection.peerReadsRestores());
             receiver.peerReadsWitnesses(peer, connection.peerReadsWitnesses());
             receiver.peerConnected(peer, connection.peerIncarnation(), connection.peerReadsIdentities());
         } catch (RuntimeException e) {

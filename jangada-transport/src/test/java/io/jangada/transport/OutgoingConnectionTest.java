@@ -96,6 +96,19 @@ class OutgoingConnectionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theAnswerShowsWhetherAPeerReadsRestores(boolean current) throws Exception {
+        try (TcpTransport node = start();
+                RawPeer peer = accept()) {
+            String text = current ? new GroupIdentities(Map.of()).toText() : "groups witnesses 1=7";
+            peer.send(new GreetingAnswer(3, 0, 0, text).encode());
+            assertThat(receiver.nextConnected()).isEqualTo(N2);
+            assertThat(receiver.readRestores).isEqualTo(Map.of(N2, current));
+            assertThat(node.stats().connectFailures()).isZero();
+        }
+    }
+
     @Test
     void aRefusalIsLoggedWithItsReason() throws Exception {
         try (TcpTransport node = start();

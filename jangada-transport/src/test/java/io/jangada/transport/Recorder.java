@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ final class Recorder implements MessageReceiver {
     private final Set<NodeId> readIdentities = ConcurrentHashMap.newKeySet();
 
     final Set<NodeId> readWitnesses = ConcurrentHashMap.newKeySet();
+    final Map<NodeId, Boolean> readRestores = new ConcurrentHashMap<>();
 
     /** A connected peer with its incarnation. */
     record Connected(NodeId peer, long incarnation) {}
@@ -40,6 +42,11 @@ final class Recorder implements MessageReceiver {
             readIdentities.add(peer);
         }
         peerConnected(peer, incarnation);
+    }
+
+    @Override
+    public void peerReadsRestores(NodeId peer, boolean reads) {
+        readRestores.put(peer, reads);
     }
 
     @Override

@@ -10,7 +10,7 @@ public final class OverloadedException extends RaftException {
 
     /** The kinds of limits. */
     public enum Limit {
-        /** The amount of unfinished work. Retry after a pause. */
+        /** The amount of unfinished work, or a running restore. Retry after a pause. */
         WORK,
         /** The free space on the disk of this node or of the leader. Retry after space has been freed. */
         SPACE

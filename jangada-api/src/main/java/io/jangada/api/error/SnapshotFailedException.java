@@ -4,8 +4,8 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if no snapshot was taken. The message gives the reason. The node continues with its whole log, and it is safe
- * to retry.
+ * Thrown if no snapshot was taken, or no backup was restored. The message gives the reason. The node continues with its
+ * state and its whole log, and it is safe to retry.
  */
 public final class SnapshotFailedException extends RaftException {
     @Serial

@@ -39,4 +39,10 @@ public interface MessageReceiver {
      * If a transport never calls this, the node assumes that all peers can.
      */
     default void peerReadsWitnesses(NodeId peer, boolean reads) {}
+
+    /**
+     * Reports whether the version of a peer can read the entries of a restore. If a transport never calls this, the
+     * node assumes that all peers can.
+     */
+    default void peerReadsRestores(NodeId peer, boolean reads) {}
 }

@@ -2,7 +2,7 @@ package io.jangada.core.model;
 
 /** The reason why a membership change was rejected. Nothing has changed. The codes are part of the wire format. */
 public enum ChangeRefusal {
-    CHANGE_OPEN(1, "another membership change is in progress; try again when it is finished"),
+    CHANGE_OPEN(1, "another membership change or a restore is in progress; try again when it is finished"),
     NO_COMMIT_IN_TERM(2, "the leader has not committed an entry of its term yet; try again in a moment"),
     INDEX_MISMATCH(3, "the membership has changed since it was read; read it again and check the change"),
     WOULD_LOSE_QUORUM(

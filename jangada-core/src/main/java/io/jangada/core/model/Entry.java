@@ -104,6 +104,7 @@ public final class Entry {
                     case NO_OP -> " no-op";
                     case COMMAND -> " " + payload.length + " B";
                     case MEMBERSHIP -> " membership";
+                    case RESTORE -> " restore";
                 };
     }
 }

@@ -10,7 +10,9 @@ public enum EntryType {
     /** A command for the state machine. */
     COMMAND(1),
     /** A membership, which is in force as soon as it is appended (§6). {@link MembershipCodec} encodes the payload. */
-    MEMBERSHIP(2);
+    MEMBERSHIP(2),
+    /** A piece of a backup, or the entry that replaces the state by the pieces before it. */
+    RESTORE(3);
 
     private final int code;
 
@@ -32,6 +34,7 @@ public enum EntryType {
             case 0 -> NO_OP;
             case 1 -> COMMAND;
             case 2 -> MEMBERSHIP;
+            case 3 -> RESTORE;
             default -> throw new IllegalArgumentException("unknown entry type " + code);
         };
     }

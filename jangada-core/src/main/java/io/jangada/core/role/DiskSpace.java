@@ -64,7 +64,8 @@ final class DiskSpace {
             return false;
         }
         for (Entry entry : check.fresh()) {
-            if (entry.type() == EntryType.COMMAND && !followerAccepts(entry.payload())) {
+            if (entry.type() == EntryType.RESTORE
+                    || (entry.type() == EntryType.COMMAND && !followerAccepts(entry.payload()))) {
                 ignoredCommands = true;
                 ignoredAtNanos = nowNanos;
                 return true;

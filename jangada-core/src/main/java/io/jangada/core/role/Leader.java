@@ -33,6 +33,7 @@ final class Leader extends Role {
     private final LeaderReads reads;
     private final LeaderLease lease;
     private final LeaderProposals proposals;
+    private final LeaderRestore restore;
     private final LeadershipTransfer transfer;
     private final MembershipChanges changes;
     private final IdleCheck idle;
@@ -49,6 +50,7 @@ final class Leader extends Role {
         this.reads = new LeaderReads(context);
         this.lease = new LeaderLease(context, rounds);
         this.proposals = new LeaderProposals(context, replicator, rounds);
+        this.restore = new LeaderRestore(context, replicator, proposals);
         this.transfer = new LeadershipTransfer(context, replicator, rounds);
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
@@ -169,8 +171,8 @@ final class Leader extends Role {
             return;
         }
         maintenanceDeadlineNanos = context.now() + intervalNanos;
-        changes.onHeartbeat(acceptsWork());
-        transfer.onHeartbeat(changes.isOpen());
+        changes.onHeartbeat(acceptsWork() && !proposals.isReserved());
+        transfer.onHeartbeat(changes.isOpen() || proposals.isReserved());
         witnesses.onHeartbeat();
     }
 
@@ -254,6 +256,16 @@ final class Leader extends Role {
         }
     }
 
+    @Override
+    public void onReserve(Event.Reserve event) {
+        restore.reserve(event);
+    }
+
+    @Override
+    public void onAppendRestore(Event.AppendRestore event) {
+        restore.append(event);
+    }
+
     // Replication
 
     @Override
@@ -327,6 +339,9 @@ final class Leader extends Role {
         if (!leaderIsLive()) {
             return ChangeRefusal.NO_QUORUM;
         }
+        if (proposals.isReserved()) {
+            return ChangeRefusal.CHANGE_OPEN;
+        }
         return acceptsWork() ? null : ChangeRefusal.TRANSFER_OPEN;
     }
 
@@ -343,7 +358,7 @@ final class Leader extends Role {
 
     @Override
     public void onTransfer(Event.Transfer event) {
-        TransferOutcome outcome = changes.isOpen()
+        TransferOutcome outcome = changes.isOpen() || proposals.isReserved()
                 ? TransferOutcome.CHANGE_OPEN
                 : transfer.begin(event.requestId(), event.target(), event.timeoutNanos());
         if (outcome != null) {

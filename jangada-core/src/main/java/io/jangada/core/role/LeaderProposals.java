@@ -20,11 +20,22 @@ final class LeaderProposals {
     /** The commands that are not applicable yet. */
     private final UncommittedBytes uncommitted;
 
+    /** See {@link LeaderRestore}. */
+    private boolean reserved;
+
     LeaderProposals(Context context, Replicator replicator, HeartbeatRounds rounds) {
         this.context = context;
         this.replicator = replicator;
         this.rounds = rounds;
         this.uncommitted = new UncommittedBytes(context.config.limits().maxUncommittedBytes());
+    }
+
+    boolean isReserved() {
+        return reserved;
+    }
+
+    void setReserved(boolean value) {
+        reserved = value;
     }
 
     /** Handles the proposals of this node's clients. */
@@ -75,7 +86,7 @@ final class LeaderProposals {
         if (!context.disk.space().leaderAccepts(command)) {
             return Refusal.NO_SPACE;
         }
-        return uncommitted.isBelowLimit() ? null : Refusal.OVERLOADED;
+        return uncommitted.isBelowLimit() && !reserved ? null : Refusal.OVERLOADED;
     }
 
     private void respond(ForwardRequest request, ForwardOutcome outcome, long index, long term) {
@@ -93,7 +104,7 @@ final class LeaderProposals {
 
     /** Appends the time, unless the disk is nearly full: the timers that it starts could write as much as commands. */
     void appendTime(long epochMillis) {
-        if (context.disk.space().isAmple()) {
+        if (context.disk.space().isAmple() && !reserved) {
             append(Entry.time(context.log.lastIndex() + 1, context.term(), epochMillis));
             replicator.sendToAll(context.now(), context.out());
         }

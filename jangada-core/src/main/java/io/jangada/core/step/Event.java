@@ -236,6 +236,37 @@ public sealed interface Event {
         }
     }
 
+    /**
+     * Reserves the log of a leader for a restore, or ends the reservation. Meanwhile the leader rejects commands,
+     * membership changes and leadership transfers. Has no effect unless this node leads.
+     */
+    record Reserve(boolean reserved) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onReserve(this);
+        }
+    }
+
+    /** Requests an entry of a restore. Has no effect unless the log is reserved and the disk has enough space. */
+    final class AppendRestore implements Event {
+        private final byte[] payload;
+
+        /** Creates the event. The payload is shared, not copied: do not modify it after this call. */
+        public AppendRestore(byte[] payload) {
+            this.payload = payload;
+        }
+
+        /** Returns the payload without copying it. */
+        public byte[] payload() {
+            return payload;
+        }
+
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onAppendRestore(this);
+        }
+    }
+
     /** Changes settings. {@link io.jangada.core.config.RaftConfig#reconfigured} must accept them. */
     record Reconfigure(Timing timing, SnapshotLimits snapshots) implements Event {
         @Override

@@ -37,6 +37,10 @@ public interface EventHandler {
 
     default void onAppendTime(Event.AppendTime event) {}
 
+    default void onReserve(Event.Reserve event) {}
+
+    default void onAppendRestore(Event.AppendRestore event) {}
+
     default void onReconfigure(Event.Reconfigure event) {}
 
     default void onPeerVersion(Event.PeerVersion event) {}

@@ -16,7 +16,7 @@ public enum TransferOutcome {
     /** Another transfer is in progress. */
     BUSY("another leadership transfer is in progress; wait until it ends or abort it"),
     /** A change of the voters is in progress. */
-    CHANGE_OPEN("a membership change is in progress; try again when it is finished"),
+    CHANGE_OPEN("a membership change or a restore is in progress; try again when it is finished"),
     /** The target did not catch up or take over in time. This node is still the leader. */
     TIMED_OUT("the target did not take over in time, and this node still leads; check the target, then try again"),
     /** The transfer was aborted on request. This node is still the leader. */

@@ -39,6 +39,7 @@ final class Text {
                 + switch (entry.type()) {
                     case NO_OP -> "no-op";
                     case COMMAND -> command(entry.payload());
+                    case RESTORE -> "restore";
                     case MEMBERSHIP -> "{" + membership(MembershipCodec.decode(entry.payload())) + "}";
                 };
     }

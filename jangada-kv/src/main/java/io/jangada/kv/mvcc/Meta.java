@@ -181,9 +181,8 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
      */
     public static void setApplied(Engine engine, long index, long term) throws IOException {
         Meta meta = load(engine);
-        if (meta.equals(EMPTY) || meta.appliedIndex() > index) {
-            throw new IOException("these files are not the state of a key-value store at entry " + index
-                    + ", or they are damaged: their last applied entry is " + meta.appliedIndex());
+        if (meta.equals(EMPTY)) {
+            throw new IOException("these files are not the state of a key-value store, or they are damaged");
         }
         Meta updated = meta.applied(index, term);
         if (!updated.equals(meta)) {

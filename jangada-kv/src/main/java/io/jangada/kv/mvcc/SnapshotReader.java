@@ -58,10 +58,6 @@ public final class SnapshotReader {
             byte[] position = new byte[Meta.BYTES];
             in.readFully(position);
             Meta meta = Meta.decode(position);
-            if (meta.appliedIndex() > index) {
-                throw damaged("it should end at entry " + index + ", but contains the effects of entry "
-                        + meta.appliedIndex());
-            }
             Batch first = new Batch();
             first.put(RecordKeys.FORMAT, Meta.encodeFormat(format, HistoryLayout.BY_KEY));
             meta.applied(index, term).writeTo(first);

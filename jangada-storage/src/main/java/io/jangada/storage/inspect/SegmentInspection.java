@@ -203,7 +203,8 @@ public final class SegmentInspection {
     /** The number of entries of each type in a record, in words. */
     private static final class EntryKinds {
         static final int TYPE_AT = 4;
-        static final List<String> NAMES = List.of("no-op", "command", "membership", "entry of an unknown type");
+        static final List<String> NAMES =
+                List.of("no-op", "command", "membership", "restore record", "entry of an unknown type");
 
         private EntryKinds() {}
 
@@ -215,7 +216,8 @@ public final class SegmentInspection {
             List<String> parts = new ArrayList<>();
             for (int kind = 0; kind < counts.length; kind++) {
                 if (counts[kind] > 0) {
-                    parts.add(counts[kind] + " " + NAMES.get(kind) + (counts[kind] > 1 && kind < 3 ? "s" : ""));
+                    parts.add(counts[kind] + " " + NAMES.get(kind)
+                            + (counts[kind] > 1 && kind < NAMES.size() - 1 ? "s" : ""));
                 }
             }
             return parts.isEmpty() ? "" : String.join(", ", parts) + " of " + bytes + " bytes";

@@ -16,8 +16,12 @@ final class PartHasher {
 
     PartHasher(int chunkBytes) {
         this.chunkBytes = chunkBytes;
+        this.digest = newDigest();
+    }
+
+    static MessageDigest newDigest() {
         try {
-            this.digest = MessageDigest.getInstance("SHA-256");
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java runtime has no SHA-256, which every one must have", e);
         }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record GroupIdentities(Map<GroupId, Long> known) {
     private static final String PREFIX = "groups";
     private static final String WITH_WITNESSES = PREFIX + " witnesses";
+    private static final String WITH_RESTORES = WITH_WITNESSES + " restores";
     private static final Pattern GROUP = Pattern.compile(" ([0-9a-f]{1,16})=([0-9a-f]{1,16})");
 
     public GroupIdentities {
@@ -26,7 +27,7 @@ public record GroupIdentities(Map<GroupId, Long> known) {
 
     /** Returns the text with as many groups as fit into an answer. */
     public String toText() {
-        StringBuilder text = new StringBuilder(WITH_WITNESSES);
+        StringBuilder text = new StringBuilder(WITH_RESTORES);
         known.entrySet().stream()
                 .map(group -> " " + Long.toHexString(group.getKey().value()) + "=" + Long.toHexString(group.getValue()))
                 .sorted()
@@ -38,6 +39,11 @@ public record GroupIdentities(Map<GroupId, Long> known) {
     /** Returns whether the sender of this text can read a membership with witnesses. */
     public static boolean announcesWitnesses(String text) {
         return text.startsWith(WITH_WITNESSES);
+    }
+
+    /** Returns whether the sender of this text can read the entries of a restore. */
+    public static boolean announcesRestores(String text) {
+        return text.startsWith(WITH_RESTORES);
     }
 
     /** Parses the text. Returns null if the node does not know group identities. */

@@ -1,0 +1,108 @@
+package io.jangada.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.spi.Backup;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * A request to replace the state of a group by a backup. {@link LocalNode#restore} starts it, and
+ * {@link io.jangada.api.RaftNode#restoreSnapshot} has the contract. Thread-safe.
+ */
+public final class Restore {
+    final RequestFuture<Long> future = new RequestFuture<>();
+    final long deadlineNanos;
+    private final Backup backup;
+    private final Executor reader;
+    private volatile boolean interrupted;
+
+    Restore(Backup backup, Executor reader, long deadlineNanos) {
+        this.backup = requireNonNull(backup, "backup");
+        this.reader = requireNonNull(reader, "reader");
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /**
+     * Restores a backup and waits for the result. Another thread reads the backup, so a read that blocks cannot delay
+     * the end of the call, and an interrupt cannot close a file.
+     */
+    public static void run(LocalNode<?> node, Backup backup, Duration timeout) throws IOException {
+        ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "jangada-" + node.status().raft().self() + "-restore");
+            thread.setDaemon(true);
+            return thread;
+        });
+        try {
+            node.restore(backup, reader, timeout).await();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        } finally {
+            reader.shutdown();
+        }
+    }
+
+    private void await() {
+        try {
+            future.get();
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        } catch (InterruptedException e) {
+            interrupt();
+            Thread.currentThread().interrupt();
+            // Only the loop knows whether the restore can still take effect, and it answers in its next turn.
+            future.join();
+        } finally {
+            // The wait is rejected on the thread that applies commands.
+            interrupt();
+        }
+    }
+
+    /**
+     * Returns the future of the index at which the state is replaced. It fails with the exceptions of
+     * {@link io.jangada.api.RaftNode#restoreSnapshot}.
+     */
+    public CompletableFuture<Long> future() {
+        return future;
+    }
+
+    /**
+     * Ends the request soon. Unless it has succeeded, the future fails with an {@link InterruptedIOException} if the
+     * state is unchanged, and otherwise with an {@link io.jangada.api.error.OutcomeUnknownException}.
+     */
+    public void interrupt() {
+        interrupted = true;
+    }
+
+    boolean isInterrupted() {
+        return interrupted || future.isCancelled();
+    }
+
+    /** Starts to read the next piece. The result is empty after the last one. */
+    CompletableFuture<Optional<Backup.Piece>> read(int maxBytes) {
+        CompletableFuture<Optional<Backup.Piece>> piece = new CompletableFuture<>();
+        try {
+            reader.execute(() -> {
+                try {
+                    piece.complete(Optional.ofNullable(backup.next(maxBytes)));
+                } catch (Throwable e) {
+                    piece.completeExceptionally(e);
+                }
+            });
+        } catch (RuntimeException | Error e) {
+            piece.completeExceptionally(e);
+        }
+        return piece;
+    }
+}

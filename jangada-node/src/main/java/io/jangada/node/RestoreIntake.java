@@ -1,0 +1,70 @@
+package io.jangada.node;
+
+import io.jangada.api.error.RaftException;
+import io.jangada.core.config.Limits;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a restore from the inbox and runs it. A part of the {@link NodeLoop}; only its thread uses this. */
+final class RestoreIntake {
+    /** The interval at which an open restore looks at the progress of the applier and at an interrupt. */
+    private static final long POLL_NANOS = 10_000_000;
+
+    private static final int MAX_PIECE_BYTES = 256 << 10;
+    private static final int MIN_PIECE_BYTES = 32;
+
+    private final NodeLoop<?> loop;
+    private final Applier<?> applier;
+    private final Inbox<?> inbox;
+    private final int pieceBytes;
+    private final long holdNanos;
+    private @Nullable OpenRestore open;
+
+    RestoreIntake(NodeConfig config, NodeLoop<?> loop, Applier<?> applier, Inbox<?> inbox) {
+        this.loop = loop;
+        this.applier = applier;
+        this.inbox = inbox;
+        Limits limits = config.raft().limits();
+        int entryBytes = Math.max(limits.maxAppendBytes(), limits.maxCommandBytes());
+        this.pieceBytes =
+                Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, entryBytes - LoggedBackup.MAX_HEADER_BYTES));
+        this.holdNanos = Math.min(
+                config.raft().timing().electionTimeoutMaxNanos(),
+                TimeUnit.NANOSECONDS.convert(config.requestTimeout()) / 2);
+    }
+
+    /** Advances the restore, if there is one. */
+    void run(long nowNanos) {
+        Restore request = inbox.restores().current();
+        if (request == null) {
+            return;
+        }
+        if (open == null) {
+            open = new OpenRestore(request, loop, applier, inbox, pieceBytes, holdNanos);
+        }
+        if (open.run(nowNanos)) {
+            open = null;
+        }
+    }
+
+    /** Returns the time of the next call of {@link #run}. */
+    long deadlineNanos(long nowNanos) {
+        Restore request = inbox.restores().current();
+        return request == null ? Long.MAX_VALUE : Math.min(nowNanos + POLL_NANOS, request.deadlineNanos);
+    }
+
+    /** Fails the restore, because the node stops. */
+    void fail(Supplier<RaftException> withoutEffect) {
+        OpenRestore stopped = open;
+        open = null;
+        Restore request = inbox.restores().current();
+        if (request != null) {
+            inbox.restores().remove(request);
+            request.future.fail(
+                    stopped != null && stopped.mayTakeEffect()
+                            ? OpenRestore.unknown("this node has stopped")
+                            : withoutEffect.get());
+        }
+    }
+}

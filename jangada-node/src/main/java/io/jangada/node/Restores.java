@@ -1,0 +1,238 @@
+package io.jangada.node;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
+import io.jangada.core.model.Invariants;
+import io.jangada.core.model.SnapshotMeta;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the state of the state machine: by a snapshot, or by a backup in the log. Only for the thread of the
+ * {@link Applier}.
+ *
+ * <p>A backup is <em>open</em> from its first piece to the next entry that is no piece. That entry either decides it or
+ * cancels it. While a backup is open:
+ *
+ * <ul>
+ *   <li>The node takes no snapshot, and the state machine learns of no entry. So a restart finds all pieces in the log
+ *       and passes them again.
+ *   <li>The leader makes a <em>trial</em>, because only the state machine knows whether it accepts the backup. Reads
+ *       wait until the trial is decided or undone.
+ * </ul>
+ */
+final class Restores {
+    private static final Logger LOG = LoggerFactory.getLogger(Restores.class);
+
+    /**
+     * A request for a trial.
+     *
+     * @param index the last piece, which is committed
+     * @param holdNanos the longest time for which reads wait for the deciding entry
+     * @param verdict fails if the state machine rejects the backup
+     */
+    record Trial(long index, long holdNanos, CompletableFuture<Void> verdict) {}
+
+    private final StateMachine<?> machine;
+    private final LocalNode.Ports ports;
+    private final UserCalls calls;
+    private final SnapshotTrigger trigger;
+    private final AtomicReference<@Nullable Trial> requested = new AtomicReference<>();
+    private @Nullable LoggedBackup open;
+    private boolean tentative;
+    private long undoAtNanos;
+
+    Restores(StateMachine<?> machine, LocalNode.Ports ports, UserCalls calls, SnapshotTrigger trigger) {
+        this.machine = machine;
+        this.ports = ports;
+        this.calls = calls;
+        this.trigger = trigger;
+    }
+
+    /**
+     * Undoes a trial that a crash has interrupted. Called before the node looks at the state machine.
+     *
+     * <p>Only a trial gives a durable state machine the index of a piece. One that has failed halfway can have an
+     * earlier index, and then a piece follows the newest snapshot.
+     */
+    static void undoAfterCrash(StateMachine<?> machine, LocalNode.Ports ports) {
+        long applied = machine.lastApplied();
+        if (applied == 0) {
+            return;
+        }
+        long afterSnapshot = ports.snapshots().newest().map(SnapshotMeta::index).orElse(0L) + 1;
+        try {
+            if (isPiece(ports.storage(), applied)
+                    || (applied < afterSnapshot && isPiece(ports.storage(), afterSnapshot))) {
+                restore(machine, wayBackAfterCrash(ports.snapshots()), ports.snapshots());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot check or restore the state at entry " + applied, e);
+        }
+    }
+
+    private static boolean isPiece(Storage log, long index) throws IOException {
+        return log.read(index, index, 1).stream().anyMatch(LoggedBackup::isPiece);
+    }
+
+    /** Returns the snapshot from which a node continues whose durable state is that of a trial. */
+    static SnapshotMeta wayBackAfterCrash(SnapshotStore store) {
+        return store.newest()
+                .orElseThrow(() -> new IllegalStateException("Cannot use the state of the state machine: the node"
+                        + " stopped while it tested a backup, and the snapshot of the previous state is damaged. Move"
+                        + " the store of the state machine away and restart the node: it then rebuilds the state"));
+    }
+
+    boolean isOpen() {
+        return open != null;
+    }
+
+    /** Returns whether the state machine may have another state than the applied entries give. Reads must wait then. */
+    boolean isTentative() {
+        return tentative;
+    }
+
+    /** Applies an entry of a restore, or the entry that cancels the open one. */
+    void apply(Entry entry) throws IOException {
+        LoggedBackup backup = open;
+        if (LoggedBackup.isPiece(entry)) {
+            open = backup == null ? new LoggedBackup(ports.storage(), entry.index()) : backup;
+            open.add(entry);
+            return;
+        }
+        if (backup == null) {
+            throw Invariants.violated("entry " + entry + " decides a backup without pieces");
+        }
+        if (entry.type() == EntryType.RESTORE) {
+            backup.requireComplete(entry);
+            restore(backup, entry.index(), entry.term());
+            tentative = false;
+            LOG.info("replaced the state by a backup at index {}", entry.index());
+        } else if (tentative) {
+            undo(backup);
+        }
+        open = null;
+        trigger.compactSoon(entry.index());
+    }
+
+    /** Requests a trial. Thread-safe. */
+    void request(Trial trial) {
+        requested.set(trial);
+    }
+
+    /** Makes the requested trial if its last piece is the last applied entry, and undoes one that is overdue. */
+    void runTrial(long lastIndex, long lastTerm) throws IOException {
+        LoggedBackup backup = open;
+        if (backup == null) {
+            return;
+        }
+        Trial trial = requested.get();
+        if (trial != null && trial.index() == lastIndex && requested.compareAndSet(trial, null)) {
+            if (!trial.verdict().isDone()) {
+                test(backup, trial, lastTerm);
+            }
+        } else if (tentative && ports.clock().nanoTime() - undoAtNanos >= 0) {
+            // The deciding entry can still be committed. It then restores the backup again.
+            undo(backup);
+        }
+    }
+
+    /** Returns the time at which {@link #runTrial} must be called even without new entries. */
+    long deadlineNanos() {
+        return tentative ? undoAtNanos : Long.MAX_VALUE;
+    }
+
+    private void test(LoggedBackup backup, Trial trial, long term) throws IOException {
+        if (wayBack(backup) == null) {
+            trial.verdict()
+                    .completeExceptionally(new SnapshotFailedException(
+                            "Cannot restore the backup: the snapshot of the current state is unreadable. Check the disk"
+                                    + " of the leader, and retry. The state of the group is unchanged",
+                            null));
+            return;
+        }
+        try {
+            restore(backup, trial.index(), term);
+        } catch (UserCalls.AbandonedException e) {
+            throw e;
+        } catch (IOException | RuntimeException | Error e) {
+            try {
+                undo(backup);
+            } finally {
+                trial.verdict()
+                        .completeExceptionally(new IOException(
+                                "Cannot restore the backup: the state machine rejects it with " + e
+                                        + ". Use a backup of this application. The state of the group is unchanged",
+                                e));
+            }
+            return;
+        }
+        undoAtNanos = ports.clock().nanoTime() + trial.holdNanos();
+        trial.verdict().complete(null);
+    }
+
+    private @Nullable SnapshotMeta wayBack(LoggedBackup backup) {
+        return ports.snapshots()
+                .newest()
+                .filter(snapshot -> snapshot.index() == backup.firstIndex() - 1)
+                .orElse(null);
+    }
+
+    private void undo(LoggedBackup backup) throws IOException {
+        SnapshotMeta snapshot = wayBack(backup);
+        if (snapshot == null) {
+            throw new IOException("Cannot undo the test of a backup: the snapshot at index " + (backup.firstIndex() - 1)
+                    + " is unreadable. Restart the node");
+        }
+        call(snapshot);
+    }
+
+    private void restore(LoggedBackup backup, long index, long term) throws IOException {
+        tentative = true;
+        calls.begin(UserCalls.RESTORE);
+        try {
+            backup.restore(machine, index, term);
+        } finally {
+            calls.end();
+        }
+    }
+
+    /** Replaces the state by a snapshot, which also replaces the pieces of an open backup. */
+    void restore(SnapshotMeta snapshot) throws IOException {
+        call(snapshot);
+        open = null;
+    }
+
+    private void call(SnapshotMeta snapshot) throws IOException {
+        calls.begin(UserCalls.RESTORE);
+        try {
+            restore(machine, snapshot, ports.snapshots());
+        } finally {
+            calls.end();
+        }
+        tentative = false;
+    }
+
+    private static void restore(StateMachine<?> machine, SnapshotMeta snapshot, SnapshotStore store)
+            throws IOException {
+        if (snapshot.inFiles()) {
+            try (SnapshotStore.HeldFiles state = store.openFiles(snapshot)) {
+                machine.restoreFiles(snapshot.index(), snapshot.term(), state.files());
+            }
+        } else {
+            try (InputStream state = store.open(snapshot)) {
+                machine.restore(snapshot.index(), snapshot.term(), state);
+            }
+        }
+    }
+}

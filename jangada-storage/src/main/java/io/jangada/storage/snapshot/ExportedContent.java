@@ -1,0 +1,94 @@
+package io.jangada.storage.snapshot;
+
+import io.jangada.api.spi.Backup;
+import io.jangada.core.model.SnapshotMeta;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and verifies the content of an exported snapshot. Needs memory for one piece and the manifest. */
+public final class ExportedContent implements Backup {
+    private final SnapshotMeta meta;
+    private final InputStream in;
+    private final SnapshotFingerprint fingerprint = new SnapshotFingerprint();
+    private final MessageDigest digest = PartHasher.newDigest();
+    /** Null if the content is a stream, or before the manifest is read. */
+    private @Nullable Manifest manifest;
+
+    private long offset;
+    private int completeFiles;
+    private boolean ended;
+
+    /** Creates a reader. The stream is at the start of the content. */
+    public ExportedContent(SnapshotMeta meta, InputStream in) {
+        this.meta = meta;
+        this.in = in;
+    }
+
+    /** Returns the exception for a damaged export. */
+    public static IOException damaged(String why) {
+        return new IOException("Cannot read the snapshot: " + why + ". The file is damaged; use another copy");
+    }
+
+    @Override
+    public @Nullable Piece next(int maxBytes) throws IOException {
+        if (ended) {
+            return null;
+        }
+        return meta.inFiles() ? nextOfFile(maxBytes) : nextOfStream(maxBytes);
+    }
+
+    private Piece nextOfStream(int maxBytes) throws IOException {
+        byte[] bytes = readTo(meta.sizeBytes(), maxBytes);
+        fingerprint.update(ByteBuffer.wrap(bytes));
+        ended = offset == meta.sizeBytes();
+        require(!ended || fingerprint.value() == meta.fingerprint(), "its content");
+        return new Piece("", bytes);
+    }
+
+    private Piece nextOfFile(int maxBytes) throws IOException {
+        if (manifest == null) {
+            manifest = readManifest();
+        }
+        List<SnapshotPart> files = manifest.parts();
+        SnapshotPart file = files.get(completeFiles);
+        long end = manifest.startOf(completeFiles + 1);
+        byte[] bytes = readTo(end, maxBytes);
+        digest.update(bytes);
+        if (offset == end) {
+            require(HexFormat.of().formatHex(digest.digest()).equals(file.digest()), "its file " + file.name());
+            ended = ++completeFiles == files.size();
+        }
+        return new Piece(file.name(), bytes);
+    }
+
+    private Manifest readManifest() throws IOException {
+        byte[] encoded = readTo(meta.manifestBytes(), Manifest.MAX_BYTES);
+        require(SnapshotFingerprint.of(encoded) == meta.fingerprint(), "its list of files");
+        try {
+            return Manifest.decode(encoded);
+        } catch (SnapshotFormatException e) {
+            throw new IOException("Cannot read the snapshot: " + e.getMessage(), e);
+        }
+    }
+
+    private byte[] readTo(long end, int maxBytes) throws IOException {
+        int length = (int) Math.min(maxBytes, end - offset);
+        byte[] bytes = in.readNBytes(length);
+        offset += bytes.length;
+        if (bytes.length < length) {
+            throw damaged("it ends after " + offset + " of " + meta.sizeBytes() + " bytes");
+        }
+        return bytes;
+    }
+
+    private static void require(boolean intact, String what) throws IOException {
+        if (!intact) {
+            throw damaged(what + " does not match its checksum");
+        }
+    }
+}
