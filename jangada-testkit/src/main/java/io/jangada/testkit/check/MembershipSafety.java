@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node uses the membership that is committed at that index.
  *   <li>A new leader is a voter of its own membership and has the votes of a majority of it.
  *   <li>Candidates request votes from members only.
+ *   <li>The identity of the group never changes.
+ *   <li>A node reports its removal only after a committed membership has removed it.
  * </ul>
  */
 public final class MembershipSafety {
@@ -70,6 +72,9 @@ public final class MembershipSafety {
     }
 
     private static boolean follows(Membership before, Membership next) {
+        if (before.identity() != 0 && before.identity() != next.identity()) {
+            return false;
+        }
         if (before.isJoint()) {
             return next.voters().equals(before.voters())
                     && (next.outgoing().isEmpty() || next.outgoing().equals(before.outgoing()));
@@ -77,6 +82,19 @@ public final class MembershipSafety {
         return next.isJoint()
                 ? next.outgoing().equals(before.voters())
                 : next.voters().equals(before.voters());
+    }
+
+    /** Checks a node that reports its removal. It may have been added again without knowing that. */
+    void reportsRemoval(NodeId node) {
+        boolean wasMember = false;
+        for (Membership membership : committed.values()) {
+            if (wasMember && !membership.isMember(node)) {
+                return;
+            }
+            wasMember = membership.isMember(node);
+        }
+        throw new SafetyViolation(
+                PROMISE, "node " + node + " reports its removal, but no committed membership has removed it");
     }
 
     /** Records a restart of a node. */

@@ -126,6 +126,19 @@ public final class SafetyChecks {
             ledger.begins(disk, base, term);
         }
         snapshotSafety.begins(disk.node(), base);
+        // A witness that has lost entries cannot supply them in any case.
+        if (base.index() > disk.base()
+                && lostDisks.stream().noneMatch(lost -> lost.node().equals(disk.node()))) {
+            Slot slot = ledger.line(base.index()).slot();
+            WitnessRetention.compacts(disk.node(), base.index(), slot, currentMembership(), allDisks());
+        }
+    }
+
+    /** Returns all disks. The acknowledged entries of a lost disk still count, as if its node were only stopped. */
+    private List<LogMirror> allDisks() {
+        List<LogMirror> all = new ArrayList<>(disks.values());
+        all.addAll(lostDisks);
+        return all;
     }
 
     /** Records a batch that a node hands to its disk. Call this before the disk receives it. */
@@ -185,10 +198,7 @@ public final class SafetyChecks {
             List<Membership> inForce = memberships.observed(status);
             if (status.commitIndex() > ledger.last()) {
                 long known = ledger.last();
-                // The acknowledged entries of a lost disk still count, as if its node were only stopped.
-                List<LogMirror> all = new ArrayList<>(disks.values());
-                all.addAll(lostDisks);
-                ledger.committed(status.commitIndex(), status.term(), all, inForce);
+                ledger.committed(status.commitIndex(), status.term(), allDisks(), inForce);
                 for (long index = known + 1; index <= ledger.last(); index++) {
                     memberships.committed(index, ledger.line(index).slot().term());
                 }
@@ -204,6 +214,16 @@ public final class SafetyChecks {
                 }
             }
         });
+    }
+
+    /** Checks a node that reports its removal from the group. */
+    public void reportsRemoval(NodeId node) {
+        check(() -> memberships.reportsRemoval(node));
+    }
+
+    /** Returns whether this membership is committed at its index. */
+    public boolean isCommitted(MembershipAt membership) {
+        return memberships.committedAt(membership.index()).equals(membership);
     }
 
     private void leads(NodeId node, long term) {

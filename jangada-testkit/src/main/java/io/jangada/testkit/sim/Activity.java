@@ -1,8 +1,8 @@
 package io.jangada.testkit.sim;
 
 /**
- * Operations of clients and administrators in the simulated cluster, in addition to writes and linearizable reads. Each
- * seed selects some of them.
+ * Settings of the simulated cluster, and operations of its clients and administrators in addition to writes and
+ * linearizable reads. Each seed selects some of them.
  */
 public enum Activity {
     /** Members are added, removed, promoted, demoted, replaced and described. */
@@ -26,5 +26,21 @@ public enum Activity {
     /** Data folders have incarnations, so that a node that has lost its data is detected. */
     INCARNATIONS,
     /** The nodes run on hosts with further groups, and become idle in quiet phases. Requires {@link #INCARNATIONS}. */
-    HOSTS
+    HOSTS,
+    /** Some initial members and some nodes that join are witnesses. */
+    WITNESSES,
+    /** Some members have the priority {@code NEVER_LEADS}. */
+    NEVER_LEADS,
+    /** Some initial members announce a released version, until a restart upgrades them. */
+    MIXED_VERSIONS,
+    /** Followers reject commands and membership changes instead of forwarding them. */
+    NO_FORWARDING,
+    /** A starting node may stand for election early. */
+    EARLY_START,
+    /** The transport holds a commit notice until the next message, as it does under load. */
+    DELAYED_NOTICES,
+    /** Sending a snapshot takes longer than the time between two snapshots. */
+    SLOW_SNAPSHOTS,
+    /** When the faults end, only a majority of the voters runs at first. */
+    BARE_MAJORITY
 }

@@ -1,9 +1,11 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import java.util.ArrayList;
-import java.util.List;
+import io.jangada.testkit.check.Majority;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -13,27 +15,27 @@ import java.util.TreeMap;
  * <p>A node counts until it has repaired its data.
  */
 final class DamagedNodes {
-    private final List<NodeId> nodes = new ArrayList<>();
     /** The damaged nodes, and whether missing data was found on their disks. */
     private final Map<NodeId, Boolean> missingFound = new TreeMap<>();
 
     private boolean closed;
-
-    void add(NodeId node) {
-        nodes.add(node);
-    }
 
     /** Ends all damage. */
     void close() {
         closed = true;
     }
 
-    /** Returns whether the disk of this node may be damaged: the other damaged nodes leave a majority intact. */
-    boolean mayDamage(NodeId node) {
-        long others = missingFound.keySet().stream()
-                .filter(other -> !other.equals(node))
-                .count();
-        return !closed && others < (nodes.size() - 1) / 2;
+    /** Returns whether the disk of this node may be damaged: a majority of this membership stays intact. */
+    boolean mayDamage(NodeId node, Membership membership) {
+        Set<NodeId> intact = new HashSet<>(membership.members());
+        intact.removeAll(missingFound.keySet());
+        intact.remove(node);
+        return !closed && Majority.of(membership, intact);
+    }
+
+    /** Returns whether the disk of this node was damaged and the node has not repaired its data. */
+    boolean isDamaged(NodeId node) {
+        return missingFound.containsKey(node);
     }
 
     /** Records that the disk of this node was damaged. */
@@ -41,9 +43,9 @@ final class DamagedNodes {
         missingFound.putIfAbsent(node, false);
     }
 
-    /** Records that this node has found missing data at its start. */
+    /** Records that this node has found missing data at its start. A torn write alone is no damage. */
     void foundMissing(NodeId node) {
-        missingFound.put(node, true);
+        missingFound.replace(node, true);
     }
 
     /** Records that this node lacks no data. Returns whether it did before. */

@@ -44,6 +44,28 @@ public enum Deed {
     HOST_CALL_INTERRUPTED,
     /** A node that has lost its data was rejected, or has stopped itself. */
     WIPED_REFUSED,
-    /** A node lost its data during a membership change, so no majority was left. The group cannot recover. */
-    GROUP_LOST
+    /** After a membership change, the nodes that have their data were no majority. The group did not recover. */
+    GROUP_LOST,
+    /** A bare majority has executed commands. */
+    BARE_MAJORITY_SERVED,
+    /** No bare majority was chosen, because the nodes that have their data were no majority. */
+    NO_HEALTHY_MAJORITY,
+    /** A witness was elected. */
+    WITNESS_ELECTED,
+    /** A witness that has joined became a voter. */
+    WITNESS_PROMOTED,
+    /** A member with the priority {@code NEVER_LEADS} was elected. */
+    NEVER_LEADS_ELECTED,
+    /** The group had an identity at the end of the run. */
+    GROUP_IDENTIFIED,
+    /** A node has learned of its removal without the entry that removes it. */
+    LATE_REMOVAL,
+    /** A node has connected to a peer with an older version. */
+    OLDER_PEER,
+    /** A node has restarted with a newer version. */
+    UPGRADE,
+    /** A commit notice has waited for the next message. */
+    NOTICE_DELAYED,
+    /** A node has stopped because a write to its full disk failed. */
+    STOPPED_BY_FULL_DISK
 }

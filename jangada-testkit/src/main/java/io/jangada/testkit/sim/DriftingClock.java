@@ -9,6 +9,7 @@ final class DriftingClock implements Clock {
     private final Scheduler scheduler;
     private final long driftPpm;
     private final long offsetNanos;
+    private long jumpedMillis;
 
     DriftingClock(Scheduler scheduler, long driftPpm, long offsetNanos) {
         this.scheduler = scheduler;
@@ -22,10 +23,32 @@ final class DriftingClock implements Clock {
         return offsetNanos + now + now / MILLION * driftPpm;
     }
 
-    /** Returns the time since the start of the run, so every run starts in 1970. */
+    /** Returns the time since the start of the run plus all jumps, so every run starts in 1970. */
     @Override
     public long epochMillis() {
-        return (nanoTime() - offsetNanos) / MILLION;
+        return (nanoTime() - offsetNanos) / MILLION + jumpedMillis;
+    }
+
+    /** Sets the wall clock forward, or back to 1970 at most. {@link #nanoTime} stays as it is. */
+    void jump(long millis) {
+        jumpedMillis += Math.max(millis, -epochMillis());
+    }
+
+    /** Returns this clock for a process that can be paused after it has read the time. */
+    Clock pausable(Pause pause) {
+        return new Clock() {
+            @Override
+            public long nanoTime() {
+                long nowNanos = DriftingClock.this.nanoTime();
+                pause.afterCall();
+                return nowNanos;
+            }
+
+            @Override
+            public long epochMillis() {
+                return DriftingClock.this.epochMillis();
+            }
+        };
     }
 
     /** Returns a virtual time at which this clock has reached {@code localNanos}. */

@@ -41,5 +41,13 @@ public enum Fault {
     /** The state machine takes very long. */
     SLOW_APPLY,
     /** The clocks of the nodes run at different speeds. */
-    CLOCK_DRIFT
+    CLOCK_DRIFT,
+    /** All nodes lose power at the same time, while they write their logs. */
+    CRASH_ALL_IN_WRITE,
+    /** The transport reports that it has dropped a message, because it has no connection or a full queue. */
+    NOT_SENT,
+    /** Another program fills a disk: below the reserve, or so far that writes fail. */
+    FULL_DISK,
+    /** The wall clock of a node jumps forward or back. */
+    CLOCK_JUMP
 }

@@ -2,8 +2,10 @@ package io.jangada.testkit.sim;
 
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.Membership;
+import io.jangada.storage.LogOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Injects the faults of a plan, one after the other, until the cluster is healed. */
@@ -19,9 +21,12 @@ final class FaultInjector {
             Fault.CRASH_IN_SNAPSHOT,
             Fault.WIPE,
             Fault.CRASH_ALL,
+            Fault.CRASH_ALL_IN_WRITE,
             Fault.CRASH_LOOP,
             Fault.PAUSE,
-            Fault.PAUSE_IN_TURN);
+            Fault.PAUSE_IN_TURN,
+            Fault.FULL_DISK,
+            Fault.CLOCK_JUMP);
 
     private final SimWorld world;
     private final SimNetwork network;
@@ -59,6 +64,9 @@ final class FaultInjector {
         if (!faults.isEmpty()) {
             planNext();
             world.criticalMoments().addListener(this::strikeSoon);
+            // The nodes that remain at the end have had no time to recover from this fault.
+            long lastNanos = world.plan().chaosNanos() - shortDuration() * chance.between(1, 4);
+            world.scheduler().at(lastNanos, () -> strikeAt(victim()));
         }
     }
 
@@ -76,7 +84,7 @@ final class FaultInjector {
         }
     }
 
-    /** Ends all faults, starts all nodes and connects them. */
+    /** Ends all faults and connects the nodes. Stopped nodes do not restart. */
     void heal() {
         stopped = true;
         world.trace().world(0, () -> "everything is healed");
@@ -84,7 +92,6 @@ final class FaultInjector {
         network.heal();
         nodes.forEach(SimNode::calm);
         nodes.forEach(SimNode::resume);
-        nodes.stream().filter(node -> !node.isWiped()).forEach(this::start);
     }
 
     private void planNext() {
@@ -118,7 +125,10 @@ final class FaultInjector {
             }
             case CRASH, CRASH_IN_WRITE, CRASH_IN_SNAPSHOT -> crash(victim(), fault);
             case WIPE -> wipe(victim(), 8);
-            case CRASH_ALL -> crashAll();
+            case CRASH_ALL -> crashAll(Fault.CRASH_ALL, node -> node.crash(true));
+            case CRASH_ALL_IN_WRITE -> crashAllInWrite();
+            case FULL_DISK -> fillDisks();
+            case CLOCK_JUMP -> jumpClock(victim());
             case CRASH_LOOP -> crashLoop(victim());
             case PAUSE -> pause(victim());
             case PAUSE_IN_TURN -> pauseInTurn(victim());
@@ -316,12 +326,12 @@ final class FaultInjector {
         }
         world.stats().fault(fault);
         if (fault == Fault.CRASH_IN_WRITE) {
-            node.crashIn(SimProcess.Part.JOURNAL, 3);
+            node.crashIn(SimProcess.Part.JOURNAL, 0, 3);
         } else if (fault == Fault.CRASH_IN_SNAPSHOT) {
-            node.crashIn(SimProcess.Part.SNAPSHOT, 8);
+            node.crashIn(SimProcess.Part.SNAPSHOT, 0, 8);
         } else if (!world.plan().decay().isNone() && chance.chance(0.7)) {
             // A power failure during a write also corrupts sectors.
-            node.crashIn(SimProcess.Part.JOURNAL, 2);
+            node.crashIn(SimProcess.Part.JOURNAL, 0, 2);
         } else {
             node.crash(chance.chance(0.7));
         }
@@ -353,23 +363,50 @@ final class FaultInjector {
     }
 
     private void start(SimNode node) {
-        if (!node.isUp() && (stopped || !node.isRetired())) {
-            world.stats().restart();
-            node.start();
+        if (!stopped && !node.isRetired()) {
+            node.restart();
         }
     }
 
-    private void crashAll() {
-        world.stats().fault(Fault.CRASH_ALL);
+    /** Lets writes queue up on all nodes. Then the power fails between the write and its sync. */
+    private void crashAllInWrite() {
+        nodes.forEach(node -> node.holdJournal(true));
+        nodes.stream().filter(SimNode::leads).forEach(clients::probe);
+        world.scheduler().after(shortDuration(), () -> {
+            if (!stopped) {
+                crashAll(Fault.CRASH_ALL_IN_WRITE, node -> node.crashIn(SimProcess.Part.JOURNAL, 1, 1));
+                nodes.forEach(node -> node.holdJournal(false));
+            }
+        });
+    }
+
+    private void crashAll(Fault fault, Consumer<SimNode> crash) {
+        world.stats().fault(fault);
         for (SimNode node : nodes) {
             if (node.isUp() && !node.isInTurn()) {
-                node.crash(true);
+                crash.accept(node);
                 clients.lost(node);
             }
             if (!node.isWiped()) {
                 world.scheduler().after(duration() / 4, () -> start(node));
             }
         }
+    }
+
+    /** Fills one disk, or all of them, as usually happens: to each level of the reserve, or completely. */
+    private void fillDisks() {
+        world.stats().fault(Fault.FULL_DISK);
+        long reserve = LogOptions.DEFAULT.reserveBytes();
+        for (SimNode node : chance.chance(0.3) ? nodes : List.of(victim())) {
+            node.fillDisk(chance.pick(List.of(reserve * 3 / 4, reserve / 4, reserve / 16, chance.between(0, 8 << 10))));
+            world.scheduler().after(duration(), node::freeSpace);
+        }
+    }
+
+    private void jumpClock(SimNode node) {
+        world.stats().fault(Fault.CLOCK_JUMP);
+        long millis = duration() / 1_000_000 * chance.pick(List.of(1, 1, 10, 10_000));
+        node.jumpClock(chance.chance(0.5) ? millis : -millis);
     }
 
     private void pause(SimNode node) {

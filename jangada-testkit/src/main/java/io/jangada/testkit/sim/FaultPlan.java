@@ -114,9 +114,9 @@ public record FaultPlan(
         Timing timing = drawTiming(chance);
         Set<Fault> faults = drawFaults(chance, nodes);
         long timeout = timing.electionTimeoutMaxNanos();
-        long chaos = timeout * chance.between(15, 60);
+        long chaos = timeout * chance.between(12, 45);
         int clients = (int) chance.between(1, 6);
-        int operations = (int) chance.between(200, 1_200);
+        int operations = (int) chance.between(150, 950);
         long drift = faults.contains(Fault.CLOCK_DRIFT) ? chance.between(100, 20_000) : 0;
         return new FaultPlan(
                 nodes,
@@ -137,8 +137,8 @@ public record FaultPlan(
     }
 
     /**
-     * Returns the plan of a seed whose disks are damaged. It has at least three members, no membership changes, and no
-     * node that loses all its data.
+     * Returns the plan of a seed whose disks are damaged. It starts with at least three members, and no node loses all
+     * its data.
      */
     public static FaultPlan decaying(long seed) {
         FaultPlan plan = of(seed);
@@ -160,7 +160,7 @@ public record FaultPlan(
                 plan.keys(),
                 plan.thinkNanos(),
                 plan.maxPayloadBytes(),
-                plan.operations().withoutChanges(),
+                plan.operations(),
                 DiskDecay.draw(chance));
     }
 

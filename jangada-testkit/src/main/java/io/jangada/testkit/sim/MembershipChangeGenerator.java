@@ -23,7 +23,7 @@ final class MembershipChangeGenerator {
         this.chance = chance;
     }
 
-    /** Returns a change to request from this node; null if the node has no membership. */
+    /** Returns a change to request from this node; null if the node has no membership or cannot express it. */
     @Nullable
     MembershipChange change(SimNode at) {
         Membership membership = at.knownMembership();
@@ -39,11 +39,17 @@ final class MembershipChangeGenerator {
             }
         }
         MembershipChange change = MembershipChange.of(steps.values().toArray(new MembershipStep[0]));
+        boolean namesWitness = change.steps().stream().anyMatch(Version::namesWitness);
+        if (namesWitness && world.roster().versionOf(at.id()) == Version.FIRST_RELEASE) {
+            return null;
+        }
         if (chance.chance(0.4)) {
             long present = world.checks().membership().index();
             change = change.ifAt(chance.chance(0.85) ? present : present + 1);
         }
-        return chance.chance(0.1) ? change.forced() : change;
+        // A forced change skips the check of the members' versions.
+        boolean mayForce = !namesWitness || !world.roster().has(Version.FIRST_RELEASE);
+        return mayForce && chance.chance(0.1) ? change.forced() : change;
     }
 
     private static boolean overlap(MembershipStep one, MembershipStep other) {
@@ -68,7 +74,7 @@ final class MembershipChangeGenerator {
                             || chance.chance(0.5)
                             || !membership.voters().contains(lost.get(0))
                     ? new MembershipStep.Remove(lost.get(0))
-                    : new MembershipStep.Replace(chance.pick(outside), info(), lost.get(0));
+                    : replacing(chance.pick(outside), lost.get(0));
         }
         if (!membership.learners().isEmpty() && chance.chance(0.3)) {
             return ofLearner(chance.pick(membership.learners()));
@@ -98,11 +104,11 @@ final class MembershipChangeGenerator {
         }
         double kind = chance.unit();
         if (kind < 0.35) {
-            return new MembershipStep.AddLearner(node, info());
+            return new MembershipStep.AddLearner(node, newcomer(node));
         }
         return kind < 0.7
-                ? new MembershipStep.AddVoter(node, info())
-                : new MembershipStep.Replace(node, info(), chance.pick(membership.voters()));
+                ? new MembershipStep.AddVoter(node, newcomer(node))
+                : replacing(node, chance.pick(membership.voters()));
     }
 
     private MembershipStep ofLearner(NodeId learner) {
@@ -110,7 +116,7 @@ final class MembershipChangeGenerator {
         if (kind < 0.5) {
             return new MembershipStep.Promote(learner);
         }
-        return kind < 0.8 ? new MembershipStep.Remove(learner) : new MembershipStep.Describe(learner, info());
+        return kind < 0.8 ? new MembershipStep.Remove(learner) : new MembershipStep.Describe(learner, info(learner));
     }
 
     private MembershipStep ofVoter(NodeId voter) {
@@ -118,11 +124,20 @@ final class MembershipChangeGenerator {
         if (kind < 0.35) {
             return new MembershipStep.Remove(voter);
         }
-        return kind < 0.7 ? new MembershipStep.Demote(voter) : new MembershipStep.Describe(voter, info());
+        return kind < 0.7 ? new MembershipStep.Demote(voter) : new MembershipStep.Describe(voter, info(voter));
     }
 
-    private MemberInfo info() {
-        int priority = world.plan().has(Activity.PRIORITIES) ? chance.below(4) : 0;
-        return new MemberInfo("machine " + chance.below(100), priority, 0);
+    private MembershipStep replacing(NodeId node, NodeId leaving) {
+        return new MembershipStep.Replace(node, newcomer(node), leaving);
+    }
+
+    /** Returns the properties of a node that joins. It needs a version that can read the log of the group. */
+    private MemberInfo newcomer(NodeId node) {
+        world.roster().upgrade(node);
+        return info(node);
+    }
+
+    private MemberInfo info(NodeId node) {
+        return world.roster().describe(node, "machine " + chance.below(100));
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The disk of a node, with the production log and snapshots. It survives restarts. */
 final class NodeDisk {
     private static final ClusterId CLUSTER = new ClusterId(0x51);
+    private static final long CAPACITY_BYTES = 1L << 40;
 
     private final SimDisk disk;
     private final LogIdentity identity;
@@ -31,10 +32,13 @@ final class NodeDisk {
     private boolean interrupted;
 
     private long spoiled;
+    private boolean filled;
+    /** True if writes may have failed for lack of space since the disk was last opened. */
+    private boolean overflowed;
 
-    NodeDisk(NodeId node, SimRandom chance, DiskDecay decay) {
+    NodeDisk(NodeId node, SimRandom chance, FaultPlan plan) {
         this.chance = chance;
-        this.decay = decay;
+        this.decay = plan.decay();
         this.disk = new SimDisk("disk of node " + node);
         this.identity = new LogIdentity(CLUSTER, node);
         this.options = LogOptions.DEFAULT
@@ -44,6 +48,10 @@ final class NodeDisk {
         this.snapshotOptions = SnapshotOptions.DEFAULT
                 .withRetained((int) chance.between(1, 3))
                 .withChunkBytes((int) chance.between(64, 1_000));
+        if (plan.has(Fault.FULL_DISK)) {
+            // A node measures unlimited space only once.
+            disk.setCapacity(CAPACITY_BYTES);
+        }
     }
 
     /** Returns the incarnation of the data folder; 0 before it is opened for the first time. */
@@ -66,6 +74,10 @@ final class NodeDisk {
     SegmentedLog open() throws IOException {
         disk.setFaults(Faults.NONE);
         interrupted = false;
+        if (overflowed) {
+            free();
+        }
+        overflowed = false;
         SegmentedLog log = SegmentedLog.open(disk, identity, options);
         incarnation = log.incarnation();
         return log;
@@ -73,6 +85,34 @@ final class NodeDisk {
 
     SnapshotStore openSnapshots(SegmentedLog log) throws IOException {
         return SnapshotFiles.open(log, snapshotOptions);
+    }
+
+    /** Leaves only this number of bytes free. If that is less than a few segments, writes can fail. */
+    void fill(long usableBytes) {
+        disk.setCapacity(CAPACITY_BYTES);
+        disk.setCapacity(CAPACITY_BYTES - disk.usableBytes() + usableBytes);
+        filled = true;
+        overflowed |= usableBytes < 4L * options.segmentBytes();
+    }
+
+    /** Reverts {@link #fill}. Returns whether the disk was filled. */
+    boolean free() {
+        boolean before = filled;
+        if (filled) {
+            disk.setCapacity(CAPACITY_BYTES);
+        }
+        filled = false;
+        return before;
+    }
+
+    /** Returns whether a lack of space on this disk has caused the failure of its node. */
+    boolean hasCaused(@Nullable Throwable failure) {
+        for (Throwable cause = failure; overflowed && cause != null; cause = cause.getCause()) {
+            if (String.valueOf(cause.getMessage()).contains("no space left")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Lets all operations fail after this number of further ones, as before a power failure. */

@@ -61,6 +61,8 @@ final class NodeRunners {
         private final SimProcess.Part part;
         private long plannedNanos = Long.MAX_VALUE;
         private long ticket;
+        /** True if a turn is planned for new work, not only for a deadline. */
+        private boolean woken;
         /** True if the part has received work during a pause within its turn. */
         private boolean wokenInPause;
 
@@ -69,7 +71,8 @@ final class NodeRunners {
         }
 
         void wake() {
-            if (plannedNanos == Long.MAX_VALUE || part == SimProcess.Part.LOOP) {
+            if (!woken || part == SimProcess.Part.LOOP) {
+                woken = true;
                 plan(world.scheduler().now() + duration());
             }
         }
@@ -111,6 +114,7 @@ final class NodeRunners {
             world.scheduler().at(atNanos, () -> {
                 if (mine == ticket && !host.isOver()) {
                     plannedNanos = Long.MAX_VALUE;
+                    woken = false;
                     wokenInPause |= !pause.mayRun(part);
                     if (pause.mayRun(part)) {
                         run();

@@ -38,13 +38,16 @@ public record Operations(
         return activities.contains(activity);
     }
 
-    /** Returns the same operations without membership changes. */
-    Operations withoutChanges() {
-        Set<Activity> others = EnumSet.noneOf(Activity.class);
-        others.addAll(activities);
-        others.remove(Activity.CHANGES);
-        return new Operations(
-                others, 0, intervalNanos, snapshotEntries, ballastBytes, snapshots, clockDriftPercent, durableFirst);
+    /** Returns the probability of an activity. Those that take the place of the usual case are rarer. */
+    private static double shareOf(Activity activity, double usual) {
+        return switch (activity) {
+            case BARE_MAJORITY -> 0.5;
+            case WITNESSES -> 0.3;
+            case NEVER_LEADS, SLOW_SNAPSHOTS -> 0;
+            case MIXED_VERSIONS -> 0.2;
+            case NO_FORWARDING -> 0.12;
+            default -> usual;
+        };
     }
 
     /** Draws the operations for a cluster with this timeout and clock drift. */
@@ -52,7 +55,7 @@ public record Operations(
         Set<Activity> activities = EnumSet.noneOf(Activity.class);
         double share = chance.chance(0.1) ? 0 : 0.3 + 0.5 * chance.unit();
         for (Activity activity : Activity.values()) {
-            if (chance.chance(share)) {
+            if (chance.chance(shareOf(activity, share))) {
                 activities.add(activity);
             }
         }
@@ -64,6 +67,14 @@ public record Operations(
         if (!activities.contains(Activity.INCARNATIONS) || chance.chance(0.5)) {
             activities.remove(Activity.HOSTS);
         }
+        boolean slow = activities.contains(Activity.SLOW_SNAPSHOTS);
+        if (slow) {
+            activities.add(Activity.SNAPSHOTS);
+        }
+        int ballastBytes = (int) chance.between(slow ? 1_000 : 0, !slow && chance.chance(0.5) ? 200 : 4_000);
+        long bytesPerSecond = slow
+                ? Math.max(64, ballastBytes * 1_000_000_000L / (timeoutNanos * chance.between(2, 5)))
+                : chance.between(10_000, 1_000_000);
         boolean snapshots = activities.contains(Activity.SNAPSHOTS);
         double drift = clockDriftPpm / 1e6;
         int covering = (int) Math.ceil(((1 + drift) / (1 - drift) - 1) * 100);
@@ -71,12 +82,10 @@ public record Operations(
                 activities,
                 activities.contains(Activity.CHANGES) ? (int) chance.between(1, 4) : 0,
                 timeoutNanos / 2 * chance.between(1, 8),
-                snapshots ? (int) chance.between(10, chance.chance(0.5) ? 60 : 200) : 0,
-                (int) chance.between(0, chance.chance(0.5) ? 200 : 4_000),
+                snapshots ? (int) chance.between(10, slow ? 20 : chance.pick(List.of(60, 200))) : 0,
+                ballastBytes,
                 new SnapshotLimits(
-                        chance.pick(List.of(0L, 0L, 3L, 10L, 50L)),
-                        (int) chance.between(64, 512),
-                        chance.between(10_000, 1_000_000)),
+                        chance.pick(List.of(0L, 0L, 3L, 10L, 50L)), (int) chance.between(64, 512), bytesPerSecond),
                 covering + (int) chance.between(0, 10),
                 chance.chance(0.3));
     }

@@ -17,6 +17,7 @@ final class Pause {
     private boolean pauseProcess;
     private boolean processPaused;
     private boolean threadPaused;
+    private boolean journalHeld;
 
     Pause(SimWorld world) {
         this.world = world;
@@ -45,6 +46,11 @@ final class Pause {
         threadPaused = false;
     }
 
+    /** Stops or continues the turns of the journal, as if its disk were slow. */
+    void holdJournal(boolean held) {
+        journalHeld = held;
+    }
+
     /** Returns whether the whole process is paused. */
     boolean isProcessPaused() {
         return processPaused;
@@ -57,7 +63,7 @@ final class Pause {
 
     /** Returns whether this part may start a turn. */
     boolean mayRun(SimProcess.Part part) {
-        return !processPaused && inTurn != part;
+        return !processPaused && inTurn != part && !(journalHeld && part == SimProcess.Part.JOURNAL);
     }
 
     /** Runs a turn of this part. */

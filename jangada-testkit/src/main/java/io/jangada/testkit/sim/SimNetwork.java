@@ -3,55 +3,68 @@ package io.jangada.testkit.sim;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageText;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SharedTransport;
 import io.jangada.testkit.check.LeasePromises;
+import io.jangada.testkit.check.SafetyViolation;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The simulated network, with a directed link between each pair of nodes. Links can fail, connections can break, and
  * messages can be lost, delayed or duplicated.
  */
 final class SimNetwork {
-    private record Pair(NodeId from, NodeId to) {}
+    /** The longest time for which the production transport holds a commit notice. */
+    private static final long NOTICE_DELAY_NANOS = 2_000_000;
+
+    private static final double FULL_QUEUE_PROBABILITY = 0.02;
 
     private static final class Link {
         boolean cut;
         int connection;
         long lastArrivalNanos;
+        /** True from the end of a connection until the next one is open. */
+        boolean closed;
+        /** Sends the commit notice that waits for the next message. */
+        @Nullable
+        Runnable notice;
+        /** The latest message of each type. */
+        final Map<Class<?>, Message> latest = new HashMap<>();
     }
 
     private final SimWorld world;
     private final SimRandom chance;
     private final LeasePromises leases;
-    private final Map<Pair, Link> links = new HashMap<>();
+    private final int nodeCount;
+    private final List<Link> links = new ArrayList<>();
     private final Map<NodeId, GroupReceivers> receivers = new TreeMap<>();
     private final Map<NodeId, Attachment> attachments = new TreeMap<>();
     private boolean calm;
 
+    /** Creates the links between these nodes, whose IDs are consecutive from 1. */
     SimNetwork(SimWorld world, List<NodeId> nodes) {
         this.world = world;
         this.chance = world.chance().fork("network");
         this.leases = new LeasePromises(world.plan().leaseNanos());
-        for (NodeId from : nodes) {
-            for (NodeId to : nodes) {
-                links.put(new Pair(from, to), new Link());
-            }
+        this.nodeCount = nodes.size();
+        for (int i = 0; i < nodeCount * nodeCount; i++) {
+            links.add(new Link());
         }
     }
 
     private Link link(NodeId from, NodeId to) {
-        Link link = links.get(new Pair(from, to));
-        if (link == null) {
-            throw new IllegalArgumentException("no link from " + from + " to " + to);
-        }
-        return link;
+        return links.get((int) (Objects.checkIndex(from.value() - 1, nodeCount) * nodeCount
+                + Objects.checkIndex(to.value() - 1, nodeCount)));
     }
 
     /**
@@ -66,11 +79,19 @@ final class SimNetwork {
         return attachment;
     }
 
-    /** Returns whether two nodes accept each other: each has the incarnation that the other one knows. */
+    /**
+     * Returns whether two nodes accept each other: each has the incarnation that the other one knows, and they are not
+     * in groups with different identities.
+     */
     private boolean acceptEachOther(NodeId one, NodeId other) {
         Attachment first = attachments.get(one);
         Attachment second = attachments.get(other);
         if (first == null || second == null) {
+            return false;
+        }
+        long identity = first.membership.identity();
+        long otherIdentity = second.membership.identity();
+        if (identity != 0 && otherIdentity != 0 && identity != otherIdentity) {
             return false;
         }
         if (first.accepts(second) && second.accepts(first)) {
@@ -90,7 +111,7 @@ final class SimNetwork {
     void calm() {
         calm = true;
         // Otherwise new messages would wait for the last delayed ones.
-        links.values().forEach(link -> link.lastArrivalNanos = 0);
+        links.forEach(link -> link.lastArrivalNanos = 0);
     }
 
     /** Returns whether losses, duplicates and long delays have ended. */
@@ -106,27 +127,33 @@ final class SimNetwork {
         return link(from, to).cut;
     }
 
-    /** Repairs all links. A random part of the connections breaks. */
+    /** Repairs all links. Closed connections open, and a random part of the others breaks. */
     void heal() {
         List<NodeId> nodes = List.copyOf(receivers.keySet());
         for (NodeId from : nodes) {
             for (NodeId to : nodes) {
-                if (from.compareTo(to) < 0 && (isCut(from, to) || isCut(to, from)) && chance.chance(0.5)) {
+                boolean failed = from.compareTo(to) < 0 && (isCut(from, to) || isCut(to, from));
+                if (failed && (link(from, to).closed || chance.chance(0.5))) {
                     reconnect(from, to);
                 }
             }
         }
-        links.values().forEach(link -> link.cut = false);
+        links.forEach(link -> link.cut = false);
     }
 
     /**
      * Breaks the connections between two nodes. New ones are open a little later, unless the link has failed by then.
      */
     void reconnect(NodeId one, NodeId other) {
-        link(one, other).connection++;
-        link(other, one).connection++;
+        for (Link link : List.of(link(one, other), link(other, one))) {
+            link.connection++;
+            link.closed = true;
+            link.notice = null;
+        }
         world.scheduler().after(delay(), () -> {
             if (!isCut(one, other) && !isCut(other, one)) {
+                link(one, other).closed = false;
+                link(other, one).closed = false;
                 connected(one, other);
                 connected(other, one);
             }
@@ -138,7 +165,13 @@ final class SimNetwork {
         Attachment other = attachments.get(peer);
         if (groups != null && other != null && receivers.containsKey(peer) && acceptEachOther(node, peer)) {
             world.trace().on(node, peer.value(), () -> "connected to " + peer);
-            groups.connected(peer, receiver -> receiver.peerConnected(peer, other.incarnation));
+            Version own = world.roster().versionOf(node);
+            // A node with an old version does not know what later versions add to the greeting.
+            Version common = own.min(world.roster().versionOf(peer));
+            if (common != own) {
+                world.stats().deed(Deed.OLDER_PEER);
+            }
+            groups.connected(peer, receiver -> common.greet(receiver, peer, other.incarnation));
         }
     }
 
@@ -166,7 +199,58 @@ final class SimNetwork {
         }
         world.stats().message();
         Link link = link(message.from(), message.to());
+        if (world.plan().has(Fault.NOT_SENT) && cannotSend(message, link)) {
+            world.stats().fault(Fault.NOT_SENT);
+            MessageReceiver sender = receiverOf(message.from(), group);
+            if (sender != null) {
+                sender.notSent(message);
+            }
+            return;
+        }
+        sendNotice(link);
+        if (message instanceof CommitNotice && world.plan().has(Activity.DELAYED_NOTICES)) {
+            world.stats().deed(Deed.NOTICE_DELAYED);
+            link.notice = () -> transmit(group, message, link);
+            world.scheduler().after(NOTICE_DELAY_NANOS, () -> sendNotice(link));
+        } else {
+            transmit(group, message, link);
+        }
+    }
+
+    private @Nullable MessageReceiver receiverOf(NodeId node, GroupId group) {
+        GroupReceivers groups = receivers.get(node);
+        return groups == null ? null : groups.of(group);
+    }
+
+    private boolean cannotSend(Message message, Link link) {
+        return link.closed || !receivers.containsKey(message.to()) || (!calm && chance.chance(FULL_QUEUE_PROBABILITY));
+    }
+
+    private void sendNotice(Link link) {
+        Runnable notice = link.notice;
+        if (notice != null) {
+            link.notice = null;
+            notice.run();
+        }
+    }
+
+    /**
+     * Lets a copy of the last message of an earlier term arrive just before the first one of its type in a later term.
+     * The sender may then mistake the response to the copy for the one that it awaits.
+     */
+    private void strayAcrossTerms(GroupId group, Message message, Link link) {
+        Message previous = link.latest.put(message.getClass(), message);
+        if (previous != null && previous.term() < message.term() && chance.chance(0.7)) {
+            world.stats().fault(Fault.STRAY);
+            travel(group, previous, link);
+        }
+    }
+
+    private void transmit(GroupId group, Message message, Link link) {
         FaultPlan.NetworkWeather weather = world.plan().network();
+        if (!calm && weather.strayProbability() > 0 && isChecked(group)) {
+            strayAcrossTerms(group, message, link);
+        }
         if (link.cut) {
             return;
         }
@@ -204,8 +288,7 @@ final class SimNetwork {
     }
 
     private void arrive(GroupId group, Message message, Link link) {
-        GroupReceivers groups = receivers.get(message.to());
-        MessageReceiver receiver = groups == null ? null : groups.of(group);
+        MessageReceiver receiver = receiverOf(message.to(), group);
         if (receiver == null || link.cut || !acceptEachOther(message.from(), message.to())) {
             return;
         }
@@ -217,6 +300,13 @@ final class SimNetwork {
                             MessageFingerprint.of(message),
                             () -> (isChecked(group) ? "" : "g" + group + " ") + message.from() + "> "
                                     + MessageText.of(message));
+        }
+        Version version = world.roster().versionOf(message.to());
+        if (isChecked(group) && !version.reads(message)) {
+            world.checks()
+                    .report(new SafetyViolation(
+                            "Compatibility",
+                            "node " + message.to() + " has the version " + version + ", which cannot read " + message));
         }
         receiver.receive(message);
     }

@@ -3,28 +3,16 @@ package io.jangada.testkit.sim;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.RaftNode;
-import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.Witness;
 import io.jangada.core.RaftStatus;
-import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
-import io.jangada.core.model.Entry;
-import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.Salvage;
-import io.jangada.core.model.SnapshotMeta;
-import io.jangada.storage.SegmentedLog;
-import io.jangada.testkit.check.Digest;
 import io.jangada.testkit.check.SafetyViolation;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One node of the simulated cluster: its disk, its clock, and its process, which can stop and restart. */
 final class SimNode {
-    private static final int READ_ALL_BYTES = 1 << 30;
-
     private final NodeId id;
     private Membership membership;
     private final SimWorld world;
@@ -39,7 +27,7 @@ final class SimNode {
     private SimStateMachine stateMachine;
     private boolean wiped;
     private boolean retired;
-    private @Nullable RaftStatus lastStatus;
+    private final StatusWatch watch;
 
     /** Creates a node. {@code membership} is the initial membership of the group, or none if the node joins later. */
     SimNode(NodeId id, Membership membership, SimWorld world, SimNetwork network, SimProcess.Factory factory) {
@@ -49,9 +37,8 @@ final class SimNode {
         this.network = network;
         this.factory = factory;
         this.chance = world.chance().fork("node " + id);
-        this.disk =
-                new NodeDisk(id, world.chance().fork("disk " + id), world.plan().decay());
-        world.damagedNodes().add(id);
+        this.disk = new NodeDisk(id, world.chance().fork("disk " + id), world.plan());
+        this.watch = new StatusWatch(id, world);
         long drift = world.plan().clockDriftPpm();
         this.clock = new DriftingClock(world.scheduler(), chance.between(-drift, drift), chance.next() >> 20);
         this.host = new SimHost(id, world, clock, this::leads);
@@ -59,17 +46,7 @@ final class SimNode {
     }
 
     private RaftConfig config() {
-        Operations operations = world.plan().operations();
-        Options options = new Options(
-                true,
-                operations.has(Activity.LEASE_READS),
-                operations.clockDriftPercent(),
-                Options.DEFAULT.promotionRounds(),
-                incarnation(),
-                true,
-                operations.durableFirst());
-        return new RaftConfig(
-                id, membership, world.plan().timing(), world.plan().limits(), operations.snapshots(), options);
+        return world.roster().config(id, membership, incarnation());
     }
 
     NodeId id() {
@@ -83,6 +60,10 @@ final class SimNode {
 
     SimHost host() {
         return host;
+    }
+
+    boolean isWitness() {
+        return world.roster().isWitness(id);
     }
 
     boolean isUp() {
@@ -127,17 +108,19 @@ final class SimNode {
 
     /** Returns whether the node considers itself the leader. */
     boolean leads() {
-        return lastStatus != null && process != null && lastStatus.leads();
+        return ledTerm() > 0;
     }
 
     /** Returns the term in which the node considers itself the leader; 0 if it does not. */
     long ledTerm() {
-        return lastStatus != null && leads() ? lastStatus.term() : 0;
+        RaftStatus last = watch.last();
+        return last != null && last.leads() ? last.term() : 0;
     }
 
     /** Returns the membership that the node uses; none while it is stopped or waits to join. */
     Membership knownMembership() {
-        return lastStatus == null || process == null ? Membership.NONE : lastStatus.currentMembership();
+        RaftStatus last = watch.last();
+        return last == null ? Membership.NONE : last.currentMembership();
     }
 
     /** Starts the process with the data on the disk. */
@@ -146,48 +129,34 @@ final class SimNode {
             return;
         }
         retired = false;
-        SegmentedLog storage;
-        SnapshotStore snapshots;
-        LogState recovered;
-        List<Entry> entries;
-        List<Entry> salvage;
-        List<DiskDamager.DamagedSector> damage = List.of();
-        try {
-            damage = decay();
-            storage = disk.open();
-            snapshots = disk.openSnapshots(storage);
-            recovered = storage.recovered();
-            entries = recovered.lastIndex() < recovered.firstIndex()
-                    ? List.of()
-                    : storage.read(recovered.firstIndex(), recovered.lastIndex(), READ_ALL_BYTES);
-            salvage = salvaged(storage, recovered);
-        } catch (IOException e) {
-            world.checks()
-                    .report(new SafetyViolation(
-                            "Recovery",
-                            "node " + id + " cannot open its disk after a crash: " + e + "; damage: " + damage));
+        NodeStart.Stores stores = new NodeStart(id, disk, world).open();
+        if (stores == null) {
             return;
         }
-        SnapshotMeta newest = snapshots.newest().orElse(null);
-        traceRecovery(recovered, newest == null ? 0 : newest.index());
-        world.checks().started(id, recovered, entries, salvage, newest);
         stateMachine = new SimStateMachine(id, world);
-        lastStatus = null;
         Pause pause = new Pause(world);
         Machine machine = new Machine(
                 config(),
-                new ObservedStorage(id, storage, world),
-                new ObservedSnapshots(id, snapshots, world),
+                stores.log(),
+                stores.snapshots(),
                 host.start(network.attach(id, incarnation(), pause::afterCall), incarnation(), pause, factory),
-                stateMachine,
-                () -> {
-                    long nowNanos = clock.nanoTime();
-                    pause.afterCall();
-                    return nowNanos;
-                },
+                isWitness() ? new Witness<>() : stateMachine,
+                clock.pausable(pause),
                 world.plan().operations().snapshotEntries(),
                 chance.next());
         launch(machine, pause);
+    }
+
+    /** Starts the process unless it is running, perhaps with a newer version. */
+    void restart() {
+        if (process == null) {
+            world.stats().restart();
+            if (world.roster().restarts(id)) {
+                world.stats().deed(Deed.UPGRADE);
+                world.trace().on(id, 22, () -> "UPGRADED to " + world.roster().versionOf(id));
+            }
+            start();
+        }
     }
 
     private void launch(Machine machine, Pause pause) {
@@ -209,54 +178,6 @@ final class SimNode {
         world.criticalMoments().report(this);
     }
 
-    /** Damages the disk of the stopped node at random. */
-    private List<DiskDamager.DamagedSector> decay() throws IOException {
-        world.stats().harm(Harm.SPOILED_WRITE, disk.takeSpoiled());
-        if (world.plan().decay().isNone() || !world.damagedNodes().mayDamage(id)) {
-            return List.of();
-        }
-        List<DiskDamager.DamagedSector> damage = disk.decay();
-        if (!damage.isEmpty()) {
-            world.damagedNodes().damaged(id);
-            damage.forEach(sector -> world.stats().harm(sector.kind(), 1));
-            if (damage.stream().anyMatch(DiskDamager.DamagedSector::mayHitSnapshots)) {
-                world.checks().snapshotsMayHaveDecayed(id);
-            }
-            world.trace().on(id, damage.size(), () -> "DECAY " + damage);
-        }
-        return damage;
-    }
-
-    private static List<Entry> salvaged(SegmentedLog storage, LogState recovered) throws IOException {
-        List<Entry> salvage = new ArrayList<>();
-        for (Salvage part : recovered.salvage()) {
-            salvage.addAll(storage.read(part.firstIndex(), part.lastIndex(), READ_ALL_BYTES));
-        }
-        return salvage;
-    }
-
-    private void traceRecovery(LogState recovered, long covered) {
-        world.trace()
-                .on(
-                        id,
-                        recovered.lastIndex(),
-                        () -> "START t" + recovered.hardState().term() + " log " + recovered.firstIndex() + ".."
-                                + recovered.lastIndex());
-        boolean gap = !recovered.salvage().isEmpty();
-        boolean lacks = gap || !recovered.promised().isNothing();
-        if (lacks && !world.plan().decay().isNone()) {
-            world.damagedNodes().foundMissing(id);
-            world.stats().harm(gap ? Harm.GAP : Harm.LOST_END, 1);
-            world.trace()
-                    .on(id, 7, () -> "LACKS " + recovered.promised() + ", intact after gaps " + recovered.salvage());
-        }
-        if (covered < recovered.firstIndex() - 1) {
-            world.damagedNodes().foundMissing(id);
-            world.stats().harm(Harm.LOST_BEGINNING, 1);
-            world.trace().on(id, 9, () -> "LACKS entries before its log; the newest snapshot is of " + covered);
-        }
-    }
-
     /** Stops the process, by a power failure or without one. After a power failure, the disk may lose unsynced data. */
     void crash(boolean powerFailure) {
         SimProcess dying = process;
@@ -268,6 +189,7 @@ final class SimNode {
         network.detach(id);
         process = null;
         runners = null;
+        watch.stopped();
         if (powerFailure) {
             disk.losePower();
         } else {
@@ -276,16 +198,42 @@ final class SimNode {
     }
 
     /** Simulates a power failure while this part writes its data. */
-    void crashIn(SimProcess.Part part, long maxOperations) {
+    void crashIn(SimProcess.Part part, long minOperations, long maxOperations) {
         NodeRunners dying = runners;
         if (dying != null && isRunning()) {
             if (part == SimProcess.Part.JOURNAL) {
                 dying.runNow(SimProcess.Part.LOOP); // so that arrived messages lead to writes
             }
-            disk.failAfter(chance.between(0, maxOperations));
+            disk.failAfter(chance.between(minOperations, maxOperations));
             dying.runNow(part);
         }
         crash(true);
+    }
+
+    /** Stops or continues the writes of the log. The other parts of the process keep running. */
+    void holdJournal(boolean held) {
+        if (runners != null) {
+            runners.pause().holdJournal(held);
+            runners.wakeAll();
+        }
+    }
+
+    /** Lets another program fill the disk, except for this number of bytes, until {@link #freeSpace}. */
+    void fillDisk(long usableBytes) {
+        world.trace().on(id, usableBytes, () -> "DISK has " + usableBytes + " bytes left");
+        disk.fill(usableBytes);
+    }
+
+    void freeSpace() {
+        if (disk.free()) {
+            world.trace().on(id, 23, () -> "DISK has space");
+        }
+    }
+
+    /** Sets the wall clock forward or back. */
+    void jumpClock(long millis) {
+        world.trace().on(id, millis, () -> "CLOCK jumps by " + millis + " ms");
+        clock.jump(millis);
     }
 
     /**
@@ -297,10 +245,7 @@ final class SimNode {
         membership = told ? membership : Membership.NONE;
         crash(true);
         world.trace().on(id, 5, () -> "WIPED");
-        disk = new NodeDisk(
-                id,
-                world.chance().fork("disk of the impostor " + id),
-                world.plan().decay());
+        disk = new NodeDisk(id, world.chance().fork("disk of the impostor " + id), world.plan());
         host.wipe();
         wiped = true;
         world.checks().wiped(id);
@@ -340,8 +285,10 @@ final class SimNode {
         }
     }
 
-    /** Ends all unusually long delays of this node. */
+    /** Ends all unusually long delays of this node, and frees its disk. */
     void calm() {
+        freeSpace();
+        holdJournal(false);
         if (runners != null) {
             runners.calm();
         }
@@ -353,47 +300,22 @@ final class SimNode {
             stopped(status);
             return;
         }
-        RaftStatus now = status.raft();
-        world.checks().observed(now, status.appliedIndex());
-        if (now.damage().isNone() && world.damagedNodes().repaired(id)) {
-            world.stats().harm(Harm.REPAIRED, 1);
-            world.trace().on(id, 8, () -> "REPAIRED");
-        }
-        RaftStatus before = lastStatus;
-        lastStatus = now;
-        if (before == null
-                || before.role() != now.role()
-                || before.term() != now.term()
-                || before.commitIndex() != now.commitIndex()
-                || before.membership().index() != now.membership().index()) {
-            traceStatus(now);
-        }
-        boolean elected = now.leads() && (before == null || !before.leads());
-        if (elected || (before != null && !before.membership().equals(now.membership()))) {
+        if (watch.observe(status)) {
             world.criticalMoments().report(this);
         }
     }
 
-    private void traceStatus(RaftStatus now) {
-        long fingerprint = Digest.mix(
-                Digest.mix(now.term(), now.commitIndex()), Digest.of(now.role().name()));
-        world.trace()
-                .on(
-                        id,
-                        fingerprint,
-                        () -> now.role() + " t" + now.term() + " commit " + now.commitIndex() + "/"
-                                + now.persistedIndex() + "/" + now.lastIndex() + " " + describe(now));
-    }
-
-    private static String describe(RaftStatus status) {
-        Membership now = status.currentMembership();
-        return "m" + status.membership().index() + now.voters()
-                + (now.isJoint() ? " from " + now.outgoing() : "")
-                + (now.learners().isEmpty() ? "" : " learn " + now.learners())
-                + (now.promotions().isEmpty() ? "" : " promote " + now.promotions());
-    }
-
     private void stopped(NodeStatus status) {
+        if (disk.hasCaused(status.failure())) {
+            if (!isInTurn()) {
+                // A failed write stops a node. Its administrator frees space and starts it at once.
+                world.stats().deed(Deed.STOPPED_BY_FULL_DISK);
+                crash(false);
+                freeSpace();
+                restart();
+            }
+            return;
+        }
         if (wiped && !isInTurn()) {
             // As expected, the wiped node has detected that its data is lost.
             world.stats().deed(Deed.WIPED_REFUSED);

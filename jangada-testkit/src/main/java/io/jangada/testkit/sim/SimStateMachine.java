@@ -34,6 +34,9 @@ final class SimStateMachine implements StateMachine<Long> {
     private final SafetyChecks checks;
     private final Coverage coverage;
     private final int ballastBytes;
+    /** True if snapshots have no files, so that a receiver cannot skip the ballast. */
+    private final boolean alwaysWhole;
+
     private final TreeMap<Integer, Long> registers = new TreeMap<>();
     private BitSet serials = new BitSet();
     private long digest;
@@ -44,6 +47,7 @@ final class SimStateMachine implements StateMachine<Long> {
         this.checks = world.checks();
         this.coverage = world.stats().coverage();
         this.ballastBytes = world.plan().operations().ballastBytes();
+        this.alwaysWhole = world.plan().has(Activity.SLOW_SNAPSHOTS);
     }
 
     @Override
@@ -67,7 +71,7 @@ final class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public Optional<StateSnapshot> snapshot() {
-        return Optional.of(new Held(encode(), ballastBytes, lastIndex % 2 == 0));
+        return Optional.of(new Held(encode(), ballastBytes, !alwaysWhole && lastIndex % 2 == 0));
     }
 
     /** A snapshot that has one stream or two files. The second file never changes. */

@@ -5,13 +5,11 @@ import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.testkit.check.SafetyChecks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
 
 /**
  * Measures how long no command succeeds when one failure hits a cluster of five members without other faults. Each
@@ -46,22 +44,12 @@ final class AvailabilityRun {
     private long nextSerial = 1;
 
     private AvailabilityRun(long seed, boolean keepTrace) {
-        SimRandom root = new SimRandom(seed);
-        this.chance = root.fork("availability");
+        this.chance = new SimRandom(seed).fork("availability");
         FaultPlan plan = calm(chance);
         this.timeoutNanos = plan.timing().electionTimeoutMaxNanos();
-        Scheduler scheduler = new Scheduler();
-        List<NodeId> ids = LongStream.rangeClosed(1, NODES).mapToObj(NodeId::of).toList();
-        Membership membership = Membership.ofVoters(ids);
-        this.world = new SimWorld(
-                plan,
-                scheduler,
-                new Trace(scheduler, ids, keepTrace),
-                new SafetyChecks(membership),
-                new SimStats(),
-                root,
-                new DamagedNodes(),
-                new CriticalMoments());
+        this.world = SimWorld.of(seed, plan, keepTrace);
+        List<NodeId> ids = world.roster().ids();
+        Membership membership = world.roster().initial();
         this.network = new SimNetwork(world, ids);
         ids.forEach(id -> nodes.add(new SimNode(id, membership, world, network, LocalNodeProcess::start)));
     }

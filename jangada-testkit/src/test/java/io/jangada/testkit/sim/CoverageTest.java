@@ -18,12 +18,7 @@ class CoverageTest {
     private static final int SEEDS = 1_000;
 
     /** The names that the simulator does not draw yet. */
-    private static final List<String> NOT_DRAWN = List.of(
-            "RaftNode.restoreSnapshot(InputStream, Duration)",
-            "RaftConfig.freesSpace",
-            "Options.forwardProposals",
-            "Options.promotionRounds",
-            "Options.earlyStart");
+    private static final List<String> NOT_DRAWN = List.of("RaftNode.restoreSnapshot(InputStream, Duration)");
 
     @Test
     void theFirstSeedsExerciseEveryMethodAndOption() {

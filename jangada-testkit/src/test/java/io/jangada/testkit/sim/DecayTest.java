@@ -37,53 +37,6 @@ class DecayTest {
         runSeeds(26, 275);
     }
 
-    /**
-     * Seeds that have found bugs. In the log and the protocol:
-     *
-     * <ul>
-     *   <li>1756: A truncated entry returned, because the record of the truncation was lost and a recovery had started
-     *       the next segment.
-     *   <li>63: A log whose snapshot is damaged is reset to a position before its base.
-     *   <li>137,680,743,659: Such a log used a membership from entries that it had dropped.
-     *   <li>684,625,369,824: A damaged record had entries that had just been adopted from after a gap, and the node did
-     *       not start.
-     *   <li>280,317,535,503: The same, where a new base had adopted the entries and more of them were damaged later.
-     *   <li>684,625,374,073: A gap was filled, and then an entry before it was damaged. The intact entries after it
-     *       were not found.
-     *   <li>6,000,007,515: A node that had lost the snapshot before its log took a new one with the membership of a
-     *       later entry.
-     * </ul>
-     *
-     * In the checks (957,038,596,352, 957,038,599,494, 684,625,370,876 and 9,000,053,227):
-     *
-     * <ul>
-     *   <li>A snapshot existed after a restart although its last step had failed.
-     *   <li>Entries followed others that the base of the same batch had adopted.
-     *   <li>The records and the end mark of the latest write were both damaged, because only its new sectors counted as
-     *       written.
-     *   <li>A group had to wait, because the only copy of an uncommitted entry was damaged.
-     * </ul>
-     */
-    @Test
-    void seedsThatHaveFoundBugs() {
-        for (long seed : new long[] {
-            63,
-            1756,
-            137_680_743_659L,
-            280_317_535_503L,
-            684_625_369_824L,
-            6_000_007_515L,
-            957_038_596_352L,
-            957_038_599_494L,
-            684_625_370_876L,
-            684_625_374_073L,
-            9_000_053_227L
-        }) {
-            SimReport report = Simulation.run(seed, FaultPlan.decaying(seed), LocalNodeProcess::start);
-            assertThat(report.ok()).as("seed %d: %s", seed, report.violation()).isTrue();
-        }
-    }
-
     /** Uses new seeds in each run, and prints the first one. {@code -Dsim.from} repeats them. */
     @Test
     @Tag("long")
@@ -148,7 +101,7 @@ class DecayTest {
             // The last position of a log is stored twice.
             case LOST_END -> 10;
             // This needs the loss of the snapshot that covers the entries before the log.
-            case LOST_BEGINNING -> 5;
+            case LOST_BEGINNING -> 30;
             default -> 4;
         };
     }

@@ -5,99 +5,78 @@ import java.util.List;
 /** Bugs to inject into a node. The simulator must detect each one with one of the given checkers. */
 enum PlantedBug {
     /** The disk reports success for a sync without writing. */
-    SYNC_THAT_DOES_NOTHING(1, "PromiseDurability", "CommittedIsDurable"),
+    SYNC_THAT_DOES_NOTHING("PromiseDurability", "CommittedIsDurable"),
     /** A sync writes only the data before the last write, so messages are sent one write too early. */
-    SYNC_THAT_COMES_LATE(1, "PromiseDurability", "CommittedIsDurable"),
+    SYNC_THAT_COMES_LATE("PromiseDurability", "CommittedIsDurable"),
     /** Term and vote are not written. */
-    VOTE_NOT_WRITTEN(1, "PromiseDurability"),
+    VOTE_NOT_WRITTEN("PromiseDurability"),
     /** After a restart, the log is empty. */
-    AMNESIA_AFTER_RESTART(1, "MonotonicProgress", "DurableStream", "OneVotePerTerm", "NoFailure"),
+    AMNESIA_AFTER_RESTART("MonotonicProgress", "DurableStream", "OneVotePerTerm", "NoFailure"),
     /** A candidate counts rejections as votes. */
-    REFUSAL_COUNTED_AS_VOTE(30, "MembershipSafety", "ElectionSafety", "LeaderCompleteness"),
+    REFUSAL_COUNTED_AS_VOTE("MembershipSafety", "ElectionSafety", "LeaderCompleteness"),
     /** A leader treats a rejected append as accepted. */
-    REFUSAL_COUNTED_AS_MATCH(1, "CommittedIsDurable", "NoFailure"),
+    REFUSAL_COUNTED_AS_MATCH("CommittedIsDurable", "NoFailure"),
     /** A follower treats all received entries as committed. */
-    COMMIT_TAKEN_TOO_FAR(1, "CommittedIsDurable"),
+    COMMIT_TAKEN_TOO_FAR("CommittedIsDurable"),
     /** Entries are changed in the network, although a transport must not do this. */
-    ENTRY_ALTERED_ON_THE_WAY(1, "LogMatching"),
+    ENTRY_ALTERED_ON_THE_WAY("LogMatching"),
     /** The state machine of one node computes different results. */
-    STATE_MACHINE_THAT_DIVERGES(1, "StateMachineSafety"),
+    STATE_MACHINE_THAT_DIVERGES("StateMachineSafety"),
     /** The state machine of one node skips some commands. */
-    STATE_MACHINE_THAT_SKIPS(1, "StateMachineSafety", "ClientPromises", "FreshReads", "Liveness"),
+    STATE_MACHINE_THAT_SKIPS("StateMachineSafety", "ClientPromises", "FreshReads", "Liveness"),
     /** Linearizable reads are answered at once, without confirming the leadership. */
-    READ_WITHOUT_A_ROUND(1, "LeadershipConfirmed", "FreshReads", "Linearizability"),
+    READ_WITHOUT_A_ROUND("LeadershipConfirmed", "FreshReads", "Linearizability"),
     /** Commands are acknowledged before they are executed. */
-    ACKNOWLEDGED_AT_ONCE(1, "ClientPromises"),
+    ACKNOWLEDGED_AT_ONCE("ClientPromises"),
     /** A command is repeated although its outcome is unknown. */
-    PROPOSED_TWICE(1, "ClientPromises"),
+    PROPOSED_TWICE("ClientPromises"),
     /** A leader counts the copies of learners as copies of voters. */
-    LEARNER_COUNTED_AS_VOTER(3, "CommittedIsDurable", "NoFailure"),
+    LEARNER_COUNTED_AS_VOTER("CommittedIsDurable", "NoFailure"),
     /** A node that has lost its data is accepted under its old ID. */
     OLD_IDENTITY_ACCEPTED(
-            132,
-            "OneVotePerTerm",
-            "CommittedIsDurable",
-            "LeaderCompleteness",
-            "ElectionSafety",
-            "LogMatching",
-            "NoFailure"),
+            "OneVotePerTerm", "CommittedIsDurable", "LeaderCompleteness", "ElectionSafety", "LogMatching", "NoFailure"),
     /** A state machine loses a register when it restores a snapshot. */
-    RESTORE_LOSES_A_KEY(11, "Linearizability"),
+    RESTORE_LOSES_A_KEY("Linearizability"),
     /** A store returns a snapshot with changed content. */
-    SNAPSHOT_WITH_A_CHANGED_BIT(2, "StateMachineSafety"),
+    SNAPSHOT_WITH_A_CHANGED_BIT("StateMachineSafety"),
     /** A store has lost its snapshots after a restart. */
-    FORGOTTEN_SNAPSHOTS(4, "CommittedIsDurable", "Recovery", "MembershipSafety", "SnapshotSafety", "NoFailure"),
+    FORGOTTEN_SNAPSHOTS(
+            "CommittedIsDurable", "Recovery", "MembershipSafety", "SnapshotSafety", "NoFailure", "Liveness"),
     /** Snapshots have a membership that is not the one at their index. */
-    SNAPSHOT_WITH_ANOTHER_MEMBERSHIP(2, "SnapshotSafety"),
+    SNAPSHOT_WITH_ANOTHER_MEMBERSHIP("SnapshotSafety"),
     /** A leader uses its lease without a time limit. */
-    LEASE_WITHOUT_END(4, "LeadershipConfirmed", "FreshReads", "Linearizability"),
+    LEASE_WITHOUT_END("LeadershipConfirmed", "FreshReads", "Linearizability"),
     /** The protocol reads its clock once per turn, and uses this time for all events in the turn. */
-    CLOCK_READ_ONCE_A_TURN(345, "LeasePromises", "LeadershipConfirmed", "FreshReads", "Linearizability"),
+    CLOCK_READ_ONCE_A_TURN("LeasePromises", "LeadershipConfirmed", "FreshReads", "Linearizability"),
     /** After a restart, a node votes although it may have supported a leader whose lease has not ended. */
-    PROMISE_ENDED_BY_A_RESTART(14, "LeasePromises", "LeadershipConfirmed", "FreshReads", "Linearizability"),
+    PROMISE_ENDED_BY_A_RESTART("LeasePromises", "LeadershipConfirmed", "FreshReads", "Linearizability"),
     /** A leader does not detect that it has accepted a command before. */
-    COMMAND_TAKEN_AGAIN(1, "ClientPromises"),
+    COMMAND_TAKEN_AGAIN("ClientPromises"),
     /** Reads of limited age are answered from states of any age. */
-    BOUNDED_READ_WITHOUT_BOUND(1, "FreshReads"),
+    BOUNDED_READ_WITHOUT_BOUND("FreshReads"),
     /**
      * A damaged log reports neither its missing entries nor the intact ones after the gap, and simply ends there. A
      * leader that has counted the missing entries is not notified and does not send them again.
      */
     DAMAGE_CUT_SILENTLY(
-            6,
-            "LeaderCompleteness",
-            "CommittedIsDurable",
-            "DurableStream",
-            "NoFailure",
-            "MembershipSafety",
-            "Liveness"),
+            "LeaderCompleteness", "CommittedIsDurable", "DurableStream", "NoFailure", "MembershipSafety", "Liveness"),
     /** A node with a damaged log votes as if it had never acknowledged the missing entries. */
-    PROMISES_FORGOTTEN(27, "LeaderCompleteness", "CommittedIsDurable", "DurableStream"),
+    PROMISES_FORGOTTEN("LeaderCompleteness", "CommittedIsDurable", "DurableStream"),
     /** Vote requests are lost, so no leader is elected. */
-    NO_ELECTIONS(1, "Liveness");
+    NO_ELECTIONS("Liveness");
 
-    private final long seed;
     private final String expected;
 
-    /**
-     * Creates a bug.
-     *
-     * @param seed a seed with which the simulator finds the bug; {@link PlantedBugsTest} has found it
-     * @param promises the checkers that may report the bug
-     */
-    PlantedBug(long seed, String... promises) {
-        this.seed = seed;
+    /** Creates a bug that one of these checkers must report. */
+    PlantedBug(String... promises) {
         this.expected = String.join(",", promises);
-    }
-
-    long seed() {
-        return seed;
     }
 
     /** Returns whether the bug can have an effect with this plan. */
     boolean canShow(FaultPlan plan) {
         return switch (this) {
-            case OLD_IDENTITY_ACCEPTED -> plan.has(Fault.WIPE) && plan.has(Activity.INCARNATIONS);
+            case OLD_IDENTITY_ACCEPTED ->
+                plan.has(Fault.WIPE) && plan.has(Activity.INCARNATIONS) && !plan.has(Activity.WITNESSES);
             case CLOCK_READ_ONCE_A_TURN -> plan.has(Fault.PAUSE_IN_TURN) && plan.has(Activity.LEASE_READS);
             case PROMISE_ENDED_BY_A_RESTART, LEASE_WITHOUT_END -> plan.has(Activity.LEASE_READS);
             case COMMAND_TAKEN_AGAIN -> plan.has(Fault.DUPLICATE);

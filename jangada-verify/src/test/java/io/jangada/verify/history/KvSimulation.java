@@ -1,6 +1,7 @@
 package io.jangada.verify.history;
 
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.FaultPlan;
 import io.jangada.testkit.sim.Operations;
@@ -76,14 +77,17 @@ final class KvSimulation implements SimLoad {
     }
 
     /**
-     * Returns the usual plan of this seed with these differences: no node loses all its data, snapshots are sent fast,
-     * because a store is large, and the run is shorter, with fewer requests of the simulator's own clients.
+     * Returns the usual plan of this seed with these differences: no node loses all its data, every node has a store
+     * and forwards commands, snapshots are sent fast, because a store is large, and the run is shorter, with fewer
+     * requests of the simulator's own clients.
      */
     private static FaultPlan plan(long seed) {
         FaultPlan usual = FaultPlan.of(seed);
         Set<Fault> faults = new HashSet<>(usual.faults());
         faults.remove(Fault.WIPE);
         Operations operations = usual.operations();
+        Set<Activity> activities = new HashSet<>(operations.activities());
+        activities.removeAll(Set.of(Activity.WITNESSES, Activity.NO_FORWARDING, Activity.SLOW_SNAPSHOTS));
         return new FaultPlan(
                 usual.nodes(),
                 usual.timing(),
@@ -99,7 +103,7 @@ final class KvSimulation implements SimLoad {
                 5 * usual.thinkNanos(),
                 usual.maxPayloadBytes(),
                 new Operations(
-                        operations.activities(),
+                        activities,
                         operations.spares(),
                         operations.intervalNanos(),
                         operations.snapshotEntries(),

@@ -1,0 +1,96 @@
+package io.jangada.testkit.sim;
+
+import io.jangada.core.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The phase in which only a random majority of healthy voters runs, without a node to spare. It must elect a leader and
+ * execute commands. Its nodes do not restart if they are running.
+ */
+final class BareMajority implements Ending.Phase {
+    private final SimWorld world;
+    private final List<SimNode> nodes;
+    private final SimClients clients;
+    private final Quorums quorums;
+    private final SimRandom chance;
+    private final Probes probes;
+    private final Set<NodeId> chosen = new TreeSet<>();
+    /** The commit index that the majority must reach. */
+    private final long goalIndex;
+
+    BareMajority(SimWorld world, List<SimNode> nodes, SimClients clients) {
+        this.world = world;
+        this.nodes = nodes;
+        this.clients = clients;
+        this.quorums = new Quorums(world, nodes);
+        this.chance = world.chance().fork("bare majority");
+        this.probes = new Probes(world, clients);
+        Operations operations = world.plan().operations();
+        // So that the absent members need a snapshot when they return.
+        long compacted = operations.snapshotEntries() + operations.snapshots().trailingEntries();
+        this.goalIndex = world.checks().committed() + (operations.has(Activity.SLOW_SNAPSHOTS) ? compacted : 1);
+    }
+
+    @Override
+    public void begin() {
+        if (choose()) {
+            for (SimNode node : nodes) {
+                if (!chosen.contains(node.id())) {
+                    node.crash(chance.chance(0.5));
+                    clients.lost(node);
+                }
+            }
+        }
+    }
+
+    /**
+     * Adds random nodes to the chosen ones until they are a majority, and starts them. Returns false if the healthy
+     * nodes are no majority.
+     */
+    private boolean choose() {
+        if (!quorums.isMajority(quorums::isHealthy)) {
+            return false;
+        }
+        List<SimNode> added = new ArrayList<>(nodes.stream()
+                .filter(node -> quorums.isHealthy(node) && !chosen.contains(node.id()))
+                .toList());
+        added.forEach(node -> chosen.add(node.id()));
+        while (!added.isEmpty()) {
+            SimNode node = added.remove(chance.below(added.size()));
+            chosen.remove(node.id());
+            if (!isMajority()) {
+                chosen.add(node.id());
+            }
+        }
+        world.trace().world(8, () -> "BARE MAJORITY " + chosen);
+        nodes.stream().filter(node -> chosen.contains(node.id())).forEach(SimNode::restart);
+        return true;
+    }
+
+    private boolean isMajority() {
+        return quorums.isMajority(node -> chosen.contains(node.id()));
+    }
+
+    @Override
+    public String reasonToWait() {
+        // A chosen node may have started a membership change, or found one in its log.
+        if (!isMajority() && !choose()) {
+            world.stats().deed(Deed.NO_HEALTHY_MAJORITY);
+            return "";
+        }
+        List<SimNode> running = quorums.members().stream().filter(SimNode::isUp).toList();
+        if (!probes.haveExecuted(running) || world.checks().committed() < goalIndex) {
+            return "the healthy majority " + chosen + " does not execute commands";
+        }
+        world.stats().deed(Deed.BARE_MAJORITY_SERVED);
+        return "";
+    }
+
+    @Override
+    public boolean isExcused() {
+        return false;
+    }
+}

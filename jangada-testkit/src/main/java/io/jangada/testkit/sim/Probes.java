@@ -1,0 +1,44 @@
+package io.jangada.testkit.sim;
+
+import io.jangada.core.model.NodeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks that nodes execute new commands. Each phase at the end of a simulation has its own instance. */
+final class Probes {
+    private final SimWorld world;
+    private final SimClients clients;
+    private final long committedBefore;
+    private final Map<NodeId, SimClients.Request> probes = new HashMap<>();
+
+    Probes(SimWorld world, SimClients clients) {
+        this.world = world;
+        this.clients = clients;
+        this.committedBefore = world.checks().committed();
+    }
+
+    /**
+     * Returns whether each of these running nodes, except witnesses, has executed a new command. Proposes one at each
+     * node that has not, if the node accepts commands.
+     */
+    boolean haveExecuted(List<SimNode> nodes) {
+        boolean all = true;
+        for (SimNode node : nodes) {
+            all &= node.isWitness() || hasExecuted(node);
+        }
+        return all;
+    }
+
+    private boolean hasExecuted(SimNode node) {
+        if (world.plan().has(Activity.NO_FORWARDING) && !node.leads()) {
+            return node.stateMachine().lastIndex() > committedBefore;
+        }
+        SimClients.Request probe = probes.get(node.id());
+        if (probe == null || (probe.isDone() && !probe.isOk())) {
+            probe = clients.probe(node);
+            probes.put(node.id(), probe);
+        }
+        return probe.isOk();
+    }
+}
