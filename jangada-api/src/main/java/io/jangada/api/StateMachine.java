@@ -45,7 +45,8 @@ public interface StateMachine<R> {
      * Returns the index of the last entry whose effects are in the state machine's own durable storage. Store it
      * atomically with these effects. The node then applies only later entries.
      *
-     * <p>Returns 0 if the state is in memory: the node then restores it from its snapshot and log. Called at the start.
+     * <p>Returns 0 if the state is in memory: the node then restores it from its snapshot and log. Called once, at the
+     * start.
      */
     default long lastApplied() {
         return 0;

@@ -39,14 +39,13 @@ record Recovery(
      *
      * @throws UncheckedIOException with a {@link DamagedStateException} if files of the state machine are damaged
      */
-    static Recovery of(LogState log, SnapshotStore store, StateMachine<?> machine) {
+    static Recovery of(LogState log, SnapshotStore store, StateMachine<?> machine, LogPosition lastApplied) {
         if (!(machine instanceof Witness)) {
             WitnessSnapshots.requireNone(store);
         }
         if (store.hasDamagedFiles()) {
             requireUndamaged(store, machine);
         }
-        LogPosition lastApplied = new LogPosition(machine.lastApplied(), machine.lastAppliedTerm());
         Optional<SnapshotMeta> newest = store.newest();
         if (newest.map(SnapshotMeta::index).orElse(0L) < log.firstIndex() - 1) {
             newest = replaceDamaged(log, store, machine, lastApplied.index()).or(store::newest);

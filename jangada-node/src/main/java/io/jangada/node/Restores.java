@@ -7,6 +7,7 @@ import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,24 +61,33 @@ final class Restores {
     }
 
     /**
-     * Undoes a trial that a crash has interrupted. Called before the node looks at the state machine.
-     *
-     * <p>Only a trial gives a durable state machine the index of a piece. One that has failed halfway can have an
+     * Returns the last entry in the state machine's own store. Returns index 0 if the store may have the state of a
+     * trial, so that the node starts from its snapshot.
+     */
+    static LogPosition trustedPosition(StateMachine<?> machine, LocalNode.Ports ports) {
+        LogPosition applied = new LogPosition(machine.lastApplied(), machine.lastAppliedTerm());
+        if (applied.index() == 0 || !mayBeTrial(applied.index(), ports)) {
+            return applied;
+        }
+        SnapshotMeta wayBack = wayBackAfterCrash(ports.snapshots());
+        LOG.info("the state at index {} is replaced by the snapshot at index {}", applied.index(), wayBack.index());
+        return new LogPosition(0, 0);
+    }
+
+    /**
+     * Only a trial gives a state machine the index of a piece. After a trial that has failed halfway, it can have an
      * earlier index, and then a piece follows the newest snapshot.
      */
-    static void undoAfterCrash(StateMachine<?> machine, LocalNode.Ports ports) {
-        long applied = machine.lastApplied();
-        if (applied == 0) {
-            return;
+    private static boolean mayBeTrial(long index, LocalNode.Ports ports) {
+        long snapshotIndex = ports.snapshots().newest().map(SnapshotMeta::index).orElse(0L);
+        Storage log = ports.storage();
+        if (index < snapshotIndex && index == log.recovered().firstIndex() - 1) {
+            return true; // The log does not show whether its base was a piece.
         }
-        long afterSnapshot = ports.snapshots().newest().map(SnapshotMeta::index).orElse(0L) + 1;
         try {
-            if (isPiece(ports.storage(), applied)
-                    || (applied < afterSnapshot && isPiece(ports.storage(), afterSnapshot))) {
-                restore(machine, wayBackAfterCrash(ports.snapshots()), ports.snapshots());
-            }
+            return isPiece(log, index) || (index <= snapshotIndex && isPiece(log, snapshotIndex + 1));
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot check or restore the state at entry " + applied, e);
+            throw new UncheckedIOException("Cannot read entry " + index + ", which the state machine has applied", e);
         }
     }
 
@@ -216,23 +226,18 @@ final class Restores {
     private void call(SnapshotMeta snapshot) throws IOException {
         calls.begin(UserCalls.RESTORE);
         try {
-            restore(machine, snapshot, ports.snapshots());
+            if (snapshot.inFiles()) {
+                try (SnapshotStore.HeldFiles state = ports.snapshots().openFiles(snapshot)) {
+                    machine.restoreFiles(snapshot.index(), snapshot.term(), state.files());
+                }
+            } else {
+                try (InputStream state = ports.snapshots().open(snapshot)) {
+                    machine.restore(snapshot.index(), snapshot.term(), state);
+                }
+            }
         } finally {
             calls.end();
         }
         tentative = false;
-    }
-
-    private static void restore(StateMachine<?> machine, SnapshotMeta snapshot, SnapshotStore store)
-            throws IOException {
-        if (snapshot.inFiles()) {
-            try (SnapshotStore.HeldFiles state = store.openFiles(snapshot)) {
-                machine.restoreFiles(snapshot.index(), snapshot.term(), state.files());
-            }
-        } else {
-            try (InputStream state = store.open(snapshot)) {
-                machine.restore(snapshot.index(), snapshot.term(), state);
-            }
-        }
     }
 }

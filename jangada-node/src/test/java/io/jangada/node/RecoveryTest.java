@@ -150,7 +150,7 @@ class RecoveryTest {
         MembershipAt members = new MembershipAt(4, Membership.ofVoters(FIRST));
         store.put(20, 3, members, new byte[0]);
         store.damage();
-        Recovery recovery = Recovery.of(log(21, 30), store, machine);
+        Recovery recovery = Recovery.of(log(21, 30), store, machine, applied(machine.lastApplied()));
         SnapshotMeta taken = store.newest().orElseThrow();
         assertThat(taken.index()).isEqualTo(25);
         assertThat(taken.term()).isEqualTo(3);
@@ -170,7 +170,7 @@ class RecoveryTest {
         machine.lastApplied = 25;
         machine.lastAppliedTerm = 3;
         MemorySnapshots store = new MemorySnapshots();
-        Recovery.of(log, store, machine);
+        Recovery.of(log, store, machine, applied(machine.lastApplied()));
         assertThat(store.newest().orElseThrow().membership()).isEqualTo(inLog);
     }
 

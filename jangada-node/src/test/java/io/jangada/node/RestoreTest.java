@@ -266,10 +266,30 @@ class RestoreTest {
 
         group.restart(id(leader));
         group.paused.clear();
+        group.settle();
 
         assertThat(failureOf(restored)).isInstanceOf(NodeClosedException.class);
         assertThat(machine.applied).containsExactly("old");
         assertServes("old");
+    }
+
+    @Test
+    void aTrialIsUndoneWhenADamagedLogRegainsItsLastPiece() {
+        NodeId id = id(leader);
+        group.machine(id).durable = true;
+        loseDecision();
+        assertThat(restore("a,b")).isNotDone();
+        group.pass(100);
+        group.storage(id).damage(group.machine(id).lastApplied);
+
+        group.restart(id);
+        group.connectAll();
+        // The other members cancel the restore, and must keep the pieces in their logs.
+        group.snapshots.forEach((node, store) -> store.fail = !node.equals(id));
+        group.lost = message -> false;
+        group.pass(10_000);
+
+        assertThat(group.machine(id).applied).containsExactly("old");
     }
 
     @Test
