@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.jangada.api.error.RaftException;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionStateMachine;
 import io.jangada.testkit.cluster.TestCluster;
 import io.jangada.testkit.machine.StateMachineSimulator;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +44,14 @@ class ReplicatedMapTest {
     @Test
     void replicasStayEqual() {
         StateMachineSimulator.of(ReplicatedMap::new, ReplicatedMapTest::randomCommand)
+                .run();
+    }
+
+    @Test
+    void replicasStayEqualWithSessions() {
+        StateMachineSimulator.of(
+                        () -> new SessionStateMachine<>(new ReplicatedMap(), ResultCodec.TEXT),
+                        ReplicatedMapTest::randomCommand)
                 .run();
     }
 }

@@ -238,6 +238,11 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
         table = restored;
     }
 
+    /** Returns the state machine that executes the commands, for queries and for invariants in tests. */
+    public StateMachine<R> wrapped() {
+        return inner;
+    }
+
     /** Returns the number of sessions. */
     public int sessionCount() {
         return table.size();

@@ -6,7 +6,6 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
-import io.jangada.testkit.state.BytesText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -113,8 +112,9 @@ final class CheckedMachine<R, M extends StateMachine<R>> implements BatchingStat
         ledger.applied(toString(), described(command), command.payload(), result);
     }
 
-    private static ReplicaLedger.Entry described(Entry command) {
-        return new ReplicaLedger.Entry(command.index(), command.term(), BytesText.of(command.payload()));
+    private ReplicaLedger.Entry described(Entry command) {
+        return new ReplicaLedger.Entry(
+                command.index(), command.term(), ledger.sessions().describe(command.payload()));
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -56,13 +57,23 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
     private final Map<Long, Seen> results = new HashMap<>();
     private final Map<Long, Seen> states = new HashMap<>();
+    private final SessionClients sessions;
+    private final CommandEffects effects;
+    private long executed;
+    private @Nullable Object lastRejection;
     private long interval = 1;
     private long starts;
     private long restored;
     private long lastOtherIndex;
     private @Nullable Failure failure;
 
-    ReplicaLedger(Predicate<? super M> invariant, @Nullable StateMachine<R> model) {
+    ReplicaLedger(
+            Predicate<? super M> invariant,
+            @Nullable StateMachine<R> model,
+            SessionClients sessions,
+            CommandEffects effects) {
+        this.sessions = sessions;
+        this.effects = effects;
         this.invariant = invariant;
         this.model = model;
     }
@@ -73,7 +84,17 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     }
 
     SimulationSummary summary() {
-        return new SimulationSummary(1, entries.size(), starts, restored);
+        return new SimulationSummary(1, executed, starts, restored);
+    }
+
+    SessionClients sessions() {
+        return sessions;
+    }
+
+    /** Returns the latest reply of sessions to a command that was not executed, or null if there is none. */
+    @Nullable
+    Object lastRejection() {
+        return lastRejection;
     }
 
     /** Records the first failure with the commands up to this entry. */
@@ -114,6 +135,9 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
                     null);
         }
         stopIfFailed();
+        if (starts == 1) {
+            effects.state(watch(node + " cannot describe its empty state", () -> MachineState.of(stateMachine)));
+        }
     }
 
     void restored() {
@@ -122,8 +146,16 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
 
     /** Compares the result of a command with that of the other replicas and of the model. */
     void applied(String replica, Entry entry, byte[] command, @Nullable R result) {
-        if (entries.putIfAbsent(entry.index(), entry) == null && model != null) {
-            applyTo(model, entry, command);
+        if (entries.putIfAbsent(entry.index(), entry) == null) {
+            if (sessions.applied(result)) {
+                executed++;
+                effects.result(StateText.of(SessionClients.unwrap(result)));
+            } else {
+                lastRejection = result;
+            }
+            if (model != null) {
+                applyTo(model, entry, command);
+            }
         }
         compareResult(replica, entry, result);
         stopIfFailed();
@@ -146,7 +178,7 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     }
 
     private void compareResult(String source, Entry entry, @Nullable R result) {
-        StateText.of(result)
+        StateText.of(SessionClients.unwrap(result))
                 .ifPresent(text ->
                         compare("the results differ at " + entry, results, entry.index(), new Seen(source, text)));
     }
@@ -162,7 +194,9 @@ final class ReplicaLedger<R, M extends StateMachine<R>> {
     /** Checks a state, but does not stop the replica after a failure. */
     void checkLast(String replica, long index, M stateMachine) {
         String where = entries.containsKey(index) ? "after " + entries.get(index) : "after entry " + index;
-        SortedMap<String, String> state = MachineState.of(stateMachine).orElseGet(TreeMap::new);
+        Optional<SortedMap<String, String>> readable = MachineState.of(stateMachine);
+        effects.state(readable);
+        SortedMap<String, String> state = readable.orElseGet(TreeMap::new);
         interval = Math.max(interval, 1 + state.size() / LARGE_STATE);
         compare("the states differ " + where, states, index, new Seen(replica, state));
         try {

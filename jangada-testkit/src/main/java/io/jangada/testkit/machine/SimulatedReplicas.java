@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds the state machine of the user to each simulated node, and proposes its commands at random nodes. */
 final class SimulatedReplicas<R, M extends StateMachine<R>> implements SimProcess.Factory, SimLoad {
+    /** The number of commands that a run executes at least, even if faults have prevented all earlier ones. */
+    private static final int MIN_COMMANDS = 10;
+
+    private static final int MAX_LATE_ROUNDS = 20;
+
     private record Replica<R, M extends StateMachine<R>>(CheckedMachine<R, M> stateMachine, SimProcess process) {}
 
     private final Supplier<? extends M> stateMachines;
@@ -35,6 +40,7 @@ final class SimulatedReplicas<R, M extends StateMachine<R>> implements SimProces
 
     private @Nullable Scheduler scheduler;
     private boolean healed;
+    private int lateRounds;
 
     SimulatedReplicas(
             Supplier<? extends M> stateMachines,
@@ -71,16 +77,17 @@ final class SimulatedReplicas<R, M extends StateMachine<R>> implements SimProces
     private void proposeLater() {
         requireNonNull(scheduler).after(1 + chance.exponential(pauseNanos), () -> {
             if (!healed) {
-                propose();
+                propose(chance.pick(List.copyOf(replicas.values())));
                 proposeLater();
             }
         });
     }
 
-    private void propose() {
+    private void propose(Replica<R, M> replica) {
         byte[] command = requireNonNull(commands.apply(commandRandom), "the next command");
-        SimProcess process = chance.pick(List.copyOf(replicas.values())).process();
-        Future<?> unused = process.node().propose(CheckedMachine.encode(command));
+        Future<?> unused = replica.process()
+                .node()
+                .propose(CheckedMachine.encode(ledger.sessions().encode(command)));
     }
 
     @Override
@@ -91,6 +98,11 @@ final class SimulatedReplicas<R, M extends StateMachine<R>> implements SimProces
     /** Called when all members have applied the same entries. */
     @Override
     public String reasonToWait() {
+        if (ledger.summary().commands() < MIN_COMMANDS && lateRounds < MAX_LATE_ROUNDS) {
+            lateRounds++;
+            replicas.values().forEach(this::propose);
+            return "too few commands of the user have been executed";
+        }
         replicas.values().forEach(replica -> replica.stateMachine().checkAtRest());
         return "";
     }

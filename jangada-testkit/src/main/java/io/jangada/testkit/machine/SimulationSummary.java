@@ -3,7 +3,8 @@ package io.jangada.testkit.machine;
 /**
  * The extent of the runs of a {@link StateMachineSimulator}.
  *
- * @param commands the number of different commands
+ * @param commands the number of different commands that the state machine has executed; with sessions, the one inside
+ *     them
  * @param starts the number of times that a node has started with an empty state machine
  * @param restoredSnapshots the number of times that a state machine has restored a snapshot
  */

@@ -3,8 +3,10 @@ package io.jangada.testkit.machine;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.StateMachine;
+import io.jangada.core.config.Limits;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.FaultPlan;
+import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.SimReport;
 import io.jangada.testkit.sim.Simulation;
 import java.util.Random;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * membership changes and snapshots. Nodes apply their logs again and restore snapshots all the time. All nodes must
  * return the same result for each command and have the same state after it. The seed determines the whole run, except
  * for bugs that depend on the real time or on identity hash codes.
+ *
+ * <p>If the state machine is a {@code SessionStateMachine}, create commands for the state machine inside it. The
+ * simulator opens sessions, sends the commands through them, and repeats some.
  *
  * <p>The state machine must be in memory ({@link StateMachine#lastApplied} returns 0). {@code TestCluster} tests
  * others.
@@ -86,25 +91,32 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
      * Runs a number of seeds.
      *
      * @throws AssertionError at the first failure, with the seed, the difference and the last commands
+     * @throws IllegalStateException if the commands have no effect, so that nothing was tested
      */
     public SimulationSummary run(long firstSeed, int count) {
         if (count < 1) {
             throw new IllegalArgumentException("count is " + count + "; it must be at least 1");
         }
         SimulationSummary total = SimulationSummary.NONE;
+        CommandEffects effects = new CommandEffects();
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
-            total = total.plus(runOne(seed));
+            total = total.plus(runOne(seed, effects));
         }
-        if (total.commands() == 0) {
-            throw new IllegalStateException(
-                    "No command was applied in " + count + " runs. Run more seeds, or create smaller commands");
+        if (!effects.any()) {
+            throw new IllegalStateException("None of " + total.commands() + " commands took effect, so nothing was"
+                    + " tested: the state never changed, and each result was " + effects.onlyResult()
+                    + ". Create commands that the state machine accepts");
         }
         return total;
     }
 
-    private SimulationSummary runOne(long seed) {
+    private SimulationSummary runOne(long seed, CommandEffects effects) {
         Supplier<? extends StateMachine<R>> simpler = model;
-        ReplicaLedger<R, M> ledger = new ReplicaLedger<>(invariant, simpler == null ? null : simpler.get());
+        ReplicaLedger<R, M> ledger = new ReplicaLedger<>(
+                invariant,
+                simpler == null ? null : simpler.get(),
+                new SessionClients(new SimRandom(seed).fork("sessions of the user")),
+                effects);
         FaultPlan plan = MachinePlan.of(seed);
         SimulatedReplicas<R, M> replicas =
                 new SimulatedReplicas<>(stateMachine, ledger, commands, seed, plan.chaosNanos() / COMMANDS);
@@ -122,6 +134,18 @@ public final class StateMachineSimulator<R, M extends StateMachine<R>> {
                             + violation.getMessage() + "\nTo repeat this, call run(" + seed + "L).",
                     violation);
         }
+        if (ledger.summary().commands() == 0) {
+            throw new IllegalStateException("seed " + seed + ": no command took effect, so nothing was tested. "
+                    + advice(ledger.lastRejection()));
+        }
         return ledger.summary();
+    }
+
+    private static String advice(@Nullable Object lastRejection) {
+        return lastRejection == null
+                ? "The nodes rejected all commands. Create commands of at most "
+                        + (Limits.DEFAULT.maxCommandBytes() - 1) + " bytes"
+                : "The last reply of the sessions was " + lastRejection
+                        + ". Create commands for the state machine inside the sessions, without SessionCommand";
     }
 }

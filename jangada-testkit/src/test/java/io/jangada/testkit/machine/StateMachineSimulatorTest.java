@@ -7,13 +7,19 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.core.config.Limits;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionReply;
+import io.jangada.session.SessionStateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -251,6 +257,91 @@ final class StateMachineSimulatorTest {
             assertThatThrownBy(() -> StateMachineSimulator.of(bug, random -> new byte[] {1})
                             .run(1, 20))
                     .hasMessageContaining("the states differ");
+        }
+    }
+
+    private static class Numbers implements ResultCodec<Long> {
+        @Override
+        public byte[] encode(Long result) {
+            return ByteBuffer.allocate(Long.BYTES).putLong(result).array();
+        }
+
+        @Override
+        public Long decode(byte[] bytes) {
+            return ByteBuffer.wrap(bytes).getLong();
+        }
+    }
+
+    private static SessionStateMachine<Long> inSessions(StateMachine<Long> inner) {
+        return new SessionStateMachine<>(inner, new Numbers());
+    }
+
+    @Test
+    void commandsReachAStateMachineInsideSessions() {
+        var simulator = StateMachineSimulator.of(() -> inSessions(new Counter()), StateMachineSimulatorTest::command)
+                .model(() -> inSessions(new Counter()));
+        assertThat(simulator.run(1, 4).commands()).isGreaterThan(100);
+        simulator.invariant(sessions -> ((Counter) sessions.wrapped()).commands < 5);
+        assertThatThrownBy(simulator::run).hasMessageContaining("the invariant does not hold");
+    }
+
+    @Test
+    void findsBugsInsideSessions() {
+        assertThat(failureOf(() -> inSessions(new UsesTheClock())))
+                .startsWith("seed 1: the states differ after entry ")
+                .contains(" of session ");
+        assertThat(failureOf(() -> inSessions((index, term, command) -> System.nanoTime())))
+                .startsWith("seed 1: the results differ at entry ");
+        assertThat(failureOf(() -> inSessions(new ForgetsAField()))).contains("(restored from the snapshot of");
+    }
+
+    @Test
+    void findsABugInsideSessionsThatAnotherClassWraps() {
+        Supplier<StateMachine<SessionReply<Long>>> wrapper = () -> {
+            SessionStateMachine<Long> sessions = inSessions((index, term, command) -> System.nanoTime());
+            return (index, term, command) -> sessions.apply(index, term, command.clone());
+        };
+        assertThat(failureOf(wrapper)).contains("the results differ at entry ");
+    }
+
+    @Test
+    void repeatedCommandsRunTheCodec() {
+        Numbers broken = new Numbers() {
+            @Override
+            public Long decode(byte[] bytes) {
+                throw new IllegalArgumentException("cannot decode");
+            }
+        };
+        assertThat(failureOf(() -> new SessionStateMachine<>(new Counter(), broken)))
+                .contains("cannot decode");
+    }
+
+    @Test
+    void aRunWithoutAnExecutedCommandFails() {
+        byte[] ofUnknownSession = SessionCommand.of(1_000_000, 1, 0, 0, new byte[] {1});
+        assertThatThrownBy(StateMachineSimulator.of(() -> inSessions(new Counter()), random -> ofUnknownSession)::run)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll("seed 1: no command took effect", "Expired");
+        byte[] large = new byte[Limits.DEFAULT.maxCommandBytes()];
+        assertThatThrownBy(StateMachineSimulator.of(Counter::new, random -> large)::run)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll("seed 1: no command took effect", "at most");
+    }
+
+    @Test
+    void commandsThatTheStateMachineIgnoresFailTheRun() {
+        Supplier<Counter> rejecting = () -> new Counter() {
+            @Override
+            public Long apply(long index, long term, byte[] command) {
+                return -7L;
+            }
+        };
+        for (var simulator : List.of(
+                StateMachineSimulator.of(rejecting, StateMachineSimulatorTest::command),
+                StateMachineSimulator.of(() -> inSessions(rejecting.get()), StateMachineSimulatorTest::command))) {
+            assertThatThrownBy(() -> simulator.run(1))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("the state never changed, and each result was -7");
         }
     }
 }
