@@ -86,7 +86,7 @@ final class PublishedPomTest {
     }
 
     /** Returns the names of the modules in the BOM. */
-    private static Set<String> published() {
+    static Set<String> published() {
         Element bom = read(SourceTree.root().resolve("jangada-bom/pom.xml"));
         Set<String> artifacts = new TreeSet<>();
         for (Element dependency :
@@ -96,7 +96,7 @@ final class PublishedPomTest {
         return artifacts;
     }
 
-    private static Path folder(String artifact) {
+    static Path folder(String artifact) {
         return SourceTree.root().resolve(artifact.equals("jangada") ? "jangada-bundle" : artifact);
     }
 
