@@ -22,7 +22,7 @@ final class TestingPageTest {
                 .results()
                 .map((MatchResult block) -> block.group(1))
                 .toList();
-        assertThat(blocks).hasSize(3).allSatisfy(block -> assertThat(withoutIndentation(tests))
+        assertThat(blocks).hasSize(4).allSatisfy(block -> assertThat(withoutIndentation(tests))
                 .contains(withoutIndentation(block)));
     }
 
