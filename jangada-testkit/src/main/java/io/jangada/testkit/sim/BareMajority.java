@@ -14,6 +14,7 @@ final class BareMajority implements Ending.Phase {
     private final SimWorld world;
     private final List<SimNode> nodes;
     private final SimClients clients;
+    private final FurtherGroups furtherGroups;
     private final Quorums quorums;
     private final SimRandom chance;
     private final Probes probes;
@@ -21,10 +22,11 @@ final class BareMajority implements Ending.Phase {
     /** The commit index that the majority must reach. */
     private final long goalIndex;
 
-    BareMajority(SimWorld world, List<SimNode> nodes, SimClients clients) {
+    BareMajority(SimWorld world, List<SimNode> nodes, SimClients clients, FurtherGroups furtherGroups) {
         this.world = world;
         this.nodes = nodes;
         this.clients = clients;
+        this.furtherGroups = furtherGroups;
         this.quorums = new Quorums(world, nodes);
         this.chance = world.chance().fork("bare majority");
         this.probes = new Probes(world, clients);
@@ -82,11 +84,18 @@ final class BareMajority implements Ending.Phase {
             return "";
         }
         List<SimNode> running = quorums.members().stream().filter(SimNode::isUp).toList();
+        // A command would wake an idle follower that has overlooked the loss of its leader.
+        if (world.plan().has(Activity.HOSTS) && nodes.stream().noneMatch(SimNode::leads)) {
+            return "the healthy majority " + chosen + " elects no leader";
+        }
         if (!probes.haveExecuted(running) || world.checks().committed() < goalIndex) {
             return "the healthy majority " + chosen + " does not execute commands";
         }
-        world.stats().deed(Deed.BARE_MAJORITY_SERVED);
-        return "";
+        String reason = furtherGroups.reasonToWait();
+        if (reason.isEmpty()) {
+            world.stats().deed(Deed.BARE_MAJORITY_SERVED);
+        }
+        return reason;
     }
 
     @Override

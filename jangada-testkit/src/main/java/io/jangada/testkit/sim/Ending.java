@@ -31,17 +31,25 @@ final class Ending {
     private final List<SimNode> nodes;
     private final SimClients clients;
     private final SimOperator operator;
+    private final FurtherGroups furtherGroups;
     /** Returns why the additional loads are not at rest; empty if they are. */
     private final Supplier<String> load;
 
     private final SteadyWrites writes;
     private boolean over;
 
-    Ending(SimWorld world, List<SimNode> nodes, SimClients clients, SimOperator operator, Supplier<String> load) {
+    Ending(
+            SimWorld world,
+            List<SimNode> nodes,
+            SimClients clients,
+            SimOperator operator,
+            FurtherGroups furtherGroups,
+            Supplier<String> load) {
         this.world = world;
         this.nodes = nodes;
         this.clients = clients;
         this.operator = operator;
+        this.furtherGroups = furtherGroups;
         this.load = load;
         this.writes = new SteadyWrites(world, nodes, clients);
     }
@@ -49,7 +57,7 @@ final class Ending {
     /** Starts the first phase. No node may be paused within a turn. */
     void begin() {
         if (world.plan().has(Activity.BARE_MAJORITY)) {
-            run(new BareMajority(world, nodes, clients), this::rest);
+            run(new BareMajority(world, nodes, clients, furtherGroups), this::rest);
         } else {
             rest();
         }

@@ -62,6 +62,24 @@ final class FurtherGroup {
         return nodes.get(host.id());
     }
 
+    private Map<NodeId, RaftNode<?>> running() {
+        Map<NodeId, RaftNode<?>> running = new TreeMap<>();
+        nodes.forEach((host, placed) -> {
+            RaftNode<?> node = placed.node();
+            if (node != null) {
+                running.put(host, node);
+            }
+        });
+        return running;
+    }
+
+    /** Returns the running nodes that consider themselves the leader. */
+    List<RaftNode<?>> leaders() {
+        return running().values().stream()
+                .filter(node -> node.status().raft().leads())
+                .toList();
+    }
+
     CompletableFuture<?> propose(RaftNode<?> node) {
         return node.propose(ByteBuffer.allocate(Long.BYTES).putLong(++commands).array());
     }
@@ -71,21 +89,13 @@ final class FurtherGroup {
      * update its members before it gets a command, because a command would wake idle nodes.
      */
     String reasonToWait() {
-        Map<NodeId, RaftNode<?>> running = new TreeMap<>();
-        nodes.forEach((host, placed) -> {
-            RaftNode<?> node = placed.node();
-            if (node != null) {
-                running.put(host, node);
-            }
-        });
+        Map<NodeId, RaftNode<?>> running = running();
         List<NodeStatus> statuses =
                 running.values().stream().map(RaftNode::status).toList();
         if (!hasMajority(statuses, running.keySet())) {
             return "";
         }
-        List<RaftNode<?>> leaders = running.values().stream()
-                .filter(node -> node.status().raft().leads())
-                .toList();
+        List<RaftNode<?>> leaders = leaders();
         String reason = leaders.size() == 1
                 ? reasonToWait(leaders.get(0), statuses, running.keySet())
                 : "has " + leaders.size() + " leaders";

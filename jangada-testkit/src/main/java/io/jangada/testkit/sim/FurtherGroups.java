@@ -31,6 +31,8 @@ final class FurtherGroups implements SimHost.User {
 
     private final List<FurtherGroup> existing = new ArrayList<>();
     private boolean healed;
+    /** The time at which the last new member starts; negative until it is added. */
+    private long lastStartNanos = -1;
 
     FurtherGroups(SimWorld world, List<SimNode> nodes) {
         this.world = world;
@@ -108,9 +110,12 @@ final class FurtherGroups implements SimHost.User {
         if (free.isEmpty()) {
             return;
         }
-        SimHost host = chance.pick(free);
+        addMember(group, caller, chance.pick(free), chance.between(0, 4 * timeoutNanos));
+    }
+
+    private void addMember(FurtherGroup group, RaftNode<?> caller, SimHost host, long startAfterNanos) {
         GroupOnHost added = group.add(host, Membership.NONE);
-        world.scheduler().after(chance.between(0, 4 * timeoutNanos), () -> reach(added, Goal.RUNNING));
+        world.scheduler().after(startAfterNanos, () -> reach(added, Goal.RUNNING));
         MemberInfo info = MemberInfo.at(SimHost.addressOf(host.id()));
         Future<?> unused = change(
                 caller,
@@ -188,5 +193,33 @@ final class FurtherGroups implements SimHost.User {
             reason = reason.isEmpty() ? ofGroup : reason;
         }
         return reason;
+    }
+
+    /**
+     * As {@link #reasonToWait}, for the end of the run. When the groups are at rest, one of them gets a member that
+     * starts late. During the faults, other events usually wake a leader that overlooks such a member.
+     */
+    String reasonToWaitAtEnd() {
+        String reason = reasonToWait();
+        if (reason.isEmpty() && lastStartNanos < 0) {
+            lastStartNanos = addLastMember();
+        }
+        return world.scheduler().now() <= lastStartNanos ? "a new member of a further group has not started" : reason;
+    }
+
+    /** Returns the time at which the member starts; 0 if there is no host for it. */
+    private long addLastMember() {
+        for (FurtherGroup group : existing) {
+            for (SimHost host : hosts) {
+                // The hosts of the checked group exchange heartbeats in any case.
+                boolean free = group.on(host) == null
+                        && !world.checks().currentMembership().isMember(host.id());
+                if (free && group.leaders().size() == 1) {
+                    addMember(group, group.leaders().get(0), host, 2 * timeoutNanos);
+                    return world.scheduler().now() + 2 * timeoutNanos;
+                }
+            }
+        }
+        return 0;
     }
 }

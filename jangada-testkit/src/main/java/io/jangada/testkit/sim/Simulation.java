@@ -48,7 +48,7 @@ public final class Simulation {
         this.injector = new FaultInjector(world, network, nodes, clients);
         this.operator = new SimOperator(world, nodes);
         this.furtherGroups = new FurtherGroups(world, nodes);
-        this.ending = new Ending(world, nodes, clients, operator, this::reasonToWait);
+        this.ending = new Ending(world, nodes, clients, operator, furtherGroups, this::reasonToWait);
     }
 
     /** Runs the simulation of this seed. */
@@ -141,7 +141,7 @@ public final class Simulation {
     }
 
     private String reasonToWait() {
-        String reason = furtherGroups.reasonToWait();
+        String reason = furtherGroups.reasonToWaitAtEnd();
         return reason.isEmpty() ? load.reasonToWait() : reason;
     }
 

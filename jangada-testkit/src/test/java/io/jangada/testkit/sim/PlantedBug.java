@@ -62,6 +62,10 @@ enum PlantedBug {
             "LeaderCompleteness", "CommittedIsDurable", "DurableStream", "NoFailure", "MembershipSafety", "Liveness"),
     /** A node with a damaged log votes as if it had never acknowledged the missing entries. */
     PROMISES_FORGOTTEN("LeaderCompleteness", "CommittedIsDurable", "DurableStream"),
+    /** A host keeps reporting contact with a host that has stopped, so idle followers start no election. */
+    HOST_THAT_KEEPS_CONTACT("Liveness"),
+    /** A host does not report a new node to the host of its idle leader. */
+    WAITING_NODE_NOT_REPORTED("Liveness"),
     /** Vote requests are lost, so no leader is elected. */
     NO_ELECTIONS("Liveness");
 
@@ -79,6 +83,9 @@ enum PlantedBug {
                 plan.has(Fault.WIPE) && plan.has(Activity.INCARNATIONS) && !plan.has(Activity.WITNESSES);
             case CLOCK_READ_ONCE_A_TURN -> plan.has(Fault.PAUSE_IN_TURN) && plan.has(Activity.LEASE_READS);
             case PROMISE_ENDED_BY_A_RESTART, LEASE_WITHOUT_END -> plan.has(Activity.LEASE_READS);
+            case HOST_THAT_KEEPS_CONTACT -> plan.has(Activity.HOSTS) && plan.has(Activity.BARE_MAJORITY);
+            case WAITING_NODE_NOT_REPORTED ->
+                plan.has(Activity.HOSTS) && plan.operations().spares() > 0;
             case COMMAND_TAKEN_AGAIN -> plan.has(Fault.DUPLICATE);
             default -> true;
         };

@@ -4,6 +4,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
+import io.jangada.api.spi.Transport;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ForwardRequest;
@@ -58,6 +59,7 @@ final class PlantedBugFactory implements SimProcess.Factory {
                 storing(machine, SnapshotBugs.withWrongMembership(machine.snapshots()));
             case CLOCK_READ_ONCE_A_TURN -> FrozenClockProcess.start(machine);
             case PROMISE_ENDED_BY_A_RESTART -> real(machine.withClock(afterAllLeases(machine)));
+            case HOST_THAT_KEEPS_CONTACT, WAITING_NODE_NOT_REPORTED -> real(machine);
             case COMMAND_TAKEN_AGAIN -> receiving(machine, new Renumbering());
             case READ_WITHOUT_A_ROUND,
                     ACKNOWLEDGED_AT_ONCE,
@@ -65,6 +67,11 @@ final class PlantedBugFactory implements SimProcess.Factory {
                     LEASE_WITHOUT_END,
                     BOUNDED_READ_WITHOUT_BOUND -> new WrongAnswersProcess(real(machine), bug);
         };
+    }
+
+    @Override
+    public Transport hostTransport(Transport network) {
+        return new FaultyHostTransport(network, bug);
     }
 
     private static SimProcess real(Machine machine) {
