@@ -45,7 +45,7 @@ class AppliedEntriesTest {
         CoreGroup group = group(1);
         for (long id : new long[] {1, 2}) {
             CoreNode node = group.node(id);
-            node.disk().lose(Set.of(2L, 3L), true);
+            node.disk().loseUnproven(Set.of(2L, 3L));
         }
         group.nodes().forEach(node -> group.restart(node, node.id().value()));
         group.pass(5_000);
@@ -64,7 +64,7 @@ class AppliedEntriesTest {
         CoreGroup group = group(3);
         CoreNode two = group.node(2);
         two.disk().truncateAfter(3);
-        two.disk().lose(Set.of(2L), false);
+        two.disk().lose(Set.of(2L));
         group.restart(two, 2);
         group.restart(group.node(3), 3);
         group.pass(5_000);

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * A group whose disks are damaged while nodes are down: entries in the middle of a log, parts of the latest write,
- * interrupted writes, snapshots.
+ * unfinished writes, snapshots.
  *
  * <p>{@link Copies} states which copies survive on other nodes. Only with {@link Copies#WITH_NEIGHBOURS} must the group
  * serve again when the faults end. With the others, the membership changes as well.
@@ -35,7 +35,7 @@ final class DamageRun extends RandomRun {
     final DiskDamage damage;
 
     long tornWrites;
-    long doubtfulVotes;
+
     long lostAcknowledgements;
     long repairs;
 
@@ -124,34 +124,22 @@ final class DamageRun extends RandomRun {
                 && !response.entries().isEmpty()) {
             repairs++;
         } else if (message instanceof PreVoteResponse m && m.granted()) {
-            countDoubt(m.doubtful());
-            ownVote(m.to(), m.doubtful(), from -> new PreVoteResponse(from, m.to(), m.term(), m.currentTerm(), true));
-            return planted == PlantedFault.COUNTS_DOUBTFUL_VOTES
-                    ? new PreVoteResponse(m.from(), m.to(), m.term(), m.currentTerm(), true)
-                    : m;
+            ownVote(m.to(), from -> new PreVoteResponse(from, m.to(), m.term(), m.currentTerm(), true));
+
         } else if (message instanceof VoteResponse m && m.granted()) {
-            countDoubt(m.doubtful());
-            ownVote(m.to(), m.doubtful(), from -> new VoteResponse(from, m.to(), m.term(), true));
-            return planted == PlantedFault.COUNTS_DOUBTFUL_VOTES
-                    ? new VoteResponse(m.from(), m.to(), m.term(), true)
-                    : m;
+            ownVote(m.to(), from -> new VoteResponse(from, m.to(), m.term(), true));
         }
         return message;
-    }
-
-    private void countDoubt(boolean doubtful) {
-        doubtfulVotes += doubtful ? 1 : 0;
     }
 
     /**
      * Breaks the rule that a candidate does not count its own vote if it lacks entries that it has acknowledged. In a
      * group of three, this is as if the third node had granted its vote, so both others grant theirs.
      */
-    private void ownVote(NodeId candidate, boolean doubtful, Function<NodeId, Message> grantOf) {
+    private void ownVote(NodeId candidate, Function<NodeId, Message> grantOf) {
         CoreNode node = group.node(candidate.value());
         LogPosition certain = node.status().damage().promised().certain();
         if (planted == PlantedFault.COUNTS_OWN_VOTE
-                && !doubtful
                 && group.nodes().size() == 3
                 && certain.isAfter(node.log().last())) {
             group.nodes().stream()

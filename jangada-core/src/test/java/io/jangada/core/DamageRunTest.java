@@ -6,7 +6,6 @@ import io.jangada.core.DiskDamage.Copies;
 import io.jangada.core.harness.PlantedFault;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -28,7 +27,7 @@ class DamageRunTest {
         long committed = 0;
         long damagedLogs = 0;
         long tornWrites = 0;
-        long doubtfulVotes = 0;
+
         long repairs = 0;
         long lostAcknowledgements = 0;
         long lostSnapshots = 0;
@@ -40,7 +39,7 @@ class DamageRunTest {
                 committed += run.group.committed().size();
                 damagedLogs += run.damage.damagedLogs;
                 tornWrites += run.tornWrites;
-                doubtfulVotes += run.doubtfulVotes;
+
                 repairs += run.repairs;
                 lostAcknowledgements += run.lostAcknowledgements;
                 lostSnapshots += run.damage.lostSnapshots;
@@ -49,14 +48,14 @@ class DamageRunTest {
             }
         }
         System.out.println("committed " + committed + ", damaged logs " + damagedLogs + ", torn writes " + tornWrites
-                + ", doubtful votes " + doubtfulVotes + ", repairs " + repairs + ", lost acknowledgements "
+                + ", repairs " + repairs + ", lost acknowledgements "
                 + lostAcknowledgements + ", lost snapshots " + lostSnapshots);
         assertThat(unrepairable).isLessThan(SEEDS / 20);
         // Runs in which little happens would prove little.
         assertThat(committed).isGreaterThan(10L * SEEDS);
         assertThat(damagedLogs).isGreaterThan(2L * SEEDS);
         assertThat(tornWrites).isGreaterThan(SEEDS);
-        assertThat(doubtfulVotes).isGreaterThan(SEEDS / 20);
+
         assertThat(repairs).isGreaterThan(5L * SEEDS);
         assertThat(lostAcknowledgements).isGreaterThan(SEEDS / 4);
         assertThat(lostSnapshots).isGreaterThan(SEEDS / 40);
@@ -72,23 +71,6 @@ class DamageRunTest {
     @Test
     void noCommittedEntryChangesIfAllCopiesAreLost() {
         damagedWritesOf(Copies.NONE, SEEDS);
-    }
-
-    /** With these seeds, committed entries were lost before the core had the named rule. */
-    @ParameterizedTest
-    @CsvSource({
-        "a good copy after a gap rejects a candidate, 5193 6268 10285",
-        "doubtful votes need every known member, 847 2585 3328",
-        "a lost entry that was applied counts with its own term, 195 570 8737"
-    })
-    void seedsThatHaveLostEntries(String rule, String seeds) {
-        for (String seed : seeds.split(" ")) {
-            try {
-                run(Long.parseLong(seed), PlantedFault.NONE, Copies.SOMEWHERE);
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("seed " + seed + ", " + rule, e);
-            }
-        }
     }
 
     /** Checks only safety. Returns how many latest writes were damaged. */

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.core.config.Recovered;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
@@ -168,41 +169,28 @@ class DamagedNodeTest {
     }
 
     @Test
-    void votesWithDoubtsIfItMayHaveAcknowledgedEntries() {
-        Core core = withoutEnd(new Promised(NOWHERE, END));
-        expectPromise(
-                core.receive(new PreVoteRequest(A, ME, 5, 2, 1)), new PreVoteResponse(ME, A, 5, 4, true, true), 0);
-        expectPromise(core.receive(new VoteRequest(A, ME, 5, 2, 1)), new VoteResponse(ME, A, 5, true, true), 1);
-        // It is still the only vote in this term.
-        expectPromise(core.receive(new VoteRequest(B, ME, 5, 6, 4)), new VoteResponse(ME, B, 5, false), 1);
-    }
-
-    /**
-     * A power failure can interrupt a write at any point. Its intact entries after that point were perhaps never
-     * acknowledged.
-     */
-    @Test
-    void intactEntriesAfterATornWriteCauseOnlyDoubts() {
+    void anUnfinishedWriteIsNoDamage() {
         Core core = Core.recovered(new Recovered(log(2, new Promised(NOWHERE, END), List.of(AFTER_GAP)), 0));
-        assertThat(core.raft.status().damage().promised()).isEqualTo(new Promised(NOWHERE, END));
-        expectMessages(core.tick(), request(A, 2, 1, 4), request(B, 2, 1, 4));
-        expectPromise(core.receive(new VoteRequest(A, ME, 5, 2, 1)), new VoteResponse(ME, A, 5, true, true), 1);
+        assertThat(core.raft.status().damage().isNone()).isTrue();
+        Effects first = core.tick();
+        assertThat(first.messages()).isEmpty();
+        assertThat(first.write())
+                .isEqualTo(new WriteBatch(
+                        1, null, null, WriteBatch.KEEP_ALL, List.of(), Promised.NOTHING, SalvageFate.DROP));
+        expectPromise(core.receive(new VoteRequest(A, ME, 5, 2, 1)), new VoteResponse(ME, A, 5, true), 2);
     }
 
-    /**
-     * The log went from term 2 to term 4. The leader of term 4 had every committed entry, so none of term 3 is
-     * committed, and a candidate whose last entry is of term 3 may lack the entries of term 2 (Figure 8).
-     */
+    /** Entry 3 is damaged, and the power has failed during the write of the entries 4 to 6. */
     @Test
-    void rejectsACandidateOfATermThatTheLogSkipped() {
-        Promised beforeTheGapEnds = new Promised(new LogPosition(4, 2), END);
-        Salvage both = new Salvage(4, 6, List.of(new TermStart(4, 2), new TermStart(6, 4)), List.of());
-        for (LogState log : List.of(
-                log(2, beforeTheGapEnds, List.of(AFTER_GAP)), log(2, new Promised(NOWHERE, END), List.of(both)))) {
-            Core core = Core.recovered(new Recovered(log, 0));
-            core.tick();
-            expectPromise(core.receive(new VoteRequest(A, ME, 5, 3, 3)), new VoteResponse(ME, A, 5, false), 1);
-        }
+    void anUnfinishedWriteAfterDamageIsRemovedWhenTheDamageIsRepaired() {
+        Core core =
+                Core.recovered(new Recovered(log(2, new Promised(new LogPosition(3, 1), END), List.of(AFTER_GAP)), 0));
+        core.tick();
+        expectPromise(core.receive(new PreVoteRequest(A, ME, 5, 2, 1)), new PreVoteResponse(ME, A, 5, 4, false), 0);
+        expectPromise(core.receive(new PreVoteRequest(A, ME, 5, 3, 1)), new PreVoteResponse(ME, A, 5, 4, true), 0);
+        core.receive(answer(A, THREE));
+        assertThat(written(core.sync()).salvage()).isEqualTo(SalvageFate.DROP);
+        assertThat(core.raft.status().damage().isNone()).isTrue();
     }
 
     /** No other node can fill the gap, so it must not wait for the entries. */
@@ -213,10 +201,10 @@ class DamagedNodeTest {
         Effects stands = core.tick();
         core.expectRole(RoleName.CANDIDATE, 5);
         assertThat(written(stands).hardState()).isEqualTo(new HardState(5, ME));
+        assertThat(written(stands).salvage()).isEqualTo(SalvageFate.DROP);
         WriteBatch first = written(core.sync());
         core.expectRole(RoleName.LEADER, 5);
         assertThat(first.entries()).containsExactly(Entry.noOp(3, 5));
-        assertThat(first.salvage()).isEqualTo(SalvageFate.DROP);
     }
 
     @Test
@@ -239,40 +227,38 @@ class DamagedNodeTest {
         assertThat(first.promised()).isEqualTo(PROMISED);
     }
 
+    /** Released versions mark their vote as doubtful after an unfinished write. */
     @Test
-    void aDoubtfulElectionNeedsTheVotesOfAllMembers() {
+    void aMajorityIsEnoughAfterUnfinishedWrites() {
         Core core = withoutEnd(new Promised(NOWHERE, END));
         stand(core);
         core.receive(new PreVoteResponse(A, ME, 5, 4, true, true));
-        core.expectRole(RoleName.PRE_CANDIDATE, 4);
-        core.receive(new PreVoteResponse(B, ME, 5, 4, true, true));
         core.expectRole(RoleName.CANDIDATE, 5);
         core.receive(new VoteResponse(A, ME, 5, true, true));
-        core.receive(new VoteResponse(B, ME, 5, true));
-        core.expectRole(RoleName.CANDIDATE, 5);
         core.sync();
         core.expectRole(RoleName.LEADER, 5);
     }
 
     /**
-     * The node is the only voter until it gets back a lost entry that makes two learners voters. Its own vote becomes
-     * durable after that and is no longer a majority.
+     * The node is the only voter until it gets back a lost entry that makes two learners voters. Its own vote counts
+     * only after that, when it is not a majority.
      */
     @Test
     void countsVotesByTheMembershipThatARepairRestores() {
         Membership alone = new Membership(List.of(ME), List.of(A, B), List.of(), new TreeMap<>(), new TreeMap<>());
-        Promised promised = new Promised(NOWHERE, new LogPosition(3, 1));
+        Promised promised = new Promised(new LogPosition(3, 1), new LogPosition(3, 1));
         Core core = Core.recovered(new Recovered(log(2, promised, List.of()), 0), alone);
         RepairRequest question = core.tick().messages().stream()
                 .filter(RepairRequest.class::isInstance)
                 .map(RepairRequest.class::cast)
                 .findFirst()
                 .orElseThrow();
-        core.receive(new PreVoteResponse(A, ME, 5, 4, true));
-        core.receive(new PreVoteResponse(B, ME, 5, 4, true));
-        core.expectRole(RoleName.CANDIDATE, 5);
+        core.expectRole(RoleName.PRE_CANDIDATE, 4);
         Entry three = new Entry(3, 1, EntryType.MEMBERSHIP, MembershipCodec.encode(Membership.ofVoters(ME, A, B)));
         core.receive(new RepairResponse(A, ME, 4, question.previous(), question.successor(), List.of(three)));
+        core.timeOut();
+        core.expectRole(RoleName.PRE_CANDIDATE, 4);
+        core.receive(new PreVoteResponse(A, ME, 5, 4, true));
         core.sync();
         core.expectRole(RoleName.CANDIDATE, 5);
         core.receive(new VoteResponse(B, ME, 5, true));
@@ -297,12 +283,19 @@ class DamagedNodeTest {
         assertThat(core.raft.status().damage().promised()).isEqualTo(PROMISED);
     }
 
-    /** The leader commits entries that this node once had. The entries before the gap are the beginning of them. */
+    /**
+     * The leader of term 5 has counted other entries 3 and 4 of this node, which were damaged. The repair has brought
+     * the entries of the deposed leader of term 4 back, so the commit index does not refer to them.
+     */
     @Test
-    void commitsTheEntriesThatItStillHas() {
+    void aCommitIndexWithoutATermDoesNotCommitRepairedEntries() {
         Core core = asking();
-        core.receive(new HeartbeatRequest(A, ME, 4, 1, 6));
-        assertThat(core.raft.status().commitIndex()).isEqualTo(2);
+        core.receive(answer(A, THREE, FOUR));
+        core.sync();
+        assertThat(core.raft.status().persistedIndex()).isEqualTo(6);
+        core.receive(new HeartbeatRequest(B, ME, 5, 1, 4));
+        core.receive(new CommitNotice(B, ME, 5, 4));
+        assertThat(core.raft.status().commitIndex()).isZero();
     }
 
     @Test
@@ -342,7 +335,7 @@ class DamagedNodeTest {
     }
 
     @Test
-    void aLeaderLowersAMatchIndexOnlyForAReportedLoss() {
+    void aLeaderLowersAMatchIndexForAReportedLossButNotForALateRejection() {
         Core core = Core.settledLeader();
         expectNothing(core.receive(AppendResponse.refused(A, ME, 5, 4, 1, 2)));
         Effects again = core.receive(new AppendResponse(A, ME, 5, false, 4, 1, 2, true));
@@ -356,7 +349,7 @@ class DamagedNodeTest {
     void adoptedEntriesBringTheirMemberships() {
         Membership alone = Membership.ofVoters(ME, A);
         Salvage part = new Salvage(5, 6, List.of(new TermStart(5, 4)), List.of(new MembershipAt(6, alone)));
-        Core core = Core.recovered(new Recovered(log(2, Promised.NOTHING, List.of(part)), 0));
+        Core core = Core.recovered(new Recovered(log(2, PROMISED, List.of(part)), 0));
         core.tick();
         Effects filled = core.receive(answer(A, THREE, FOUR));
         assertThat(filled.membership()).isEqualTo(new MembershipAt(6, alone));

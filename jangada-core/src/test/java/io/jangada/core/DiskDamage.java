@@ -31,7 +31,7 @@ final class DiskDamage {
          * which copy is right, but no committed entry may change.
          */
         SOMEWHERE,
-        /** Every copy can be lost, but never in a way that looks like an incomplete write. */
+        /** Every copy can be lost. */
         NONE
     }
 
@@ -63,17 +63,17 @@ final class DiskDamage {
                 long span = disk.isDamaged() ? 30 : disk.lastIndex() - disk.baseIndex();
                 if (span > 0) {
                     long first = disk.baseIndex() + 1 + random.nextLong(span);
-                    lose(node, present(node, first, first + random.nextInt(3)), false);
+                    lose(node, present(node, first, first + random.nextInt(3)));
                 }
             }
         }
     }
 
-    /** Damages any entries of the latest write, as if the power had failed before it was complete. */
+    /** Damages any entries of the latest write, which a checkpoint has proven durable. */
     private void losePartsOfLatestWrite(CoreNode node) {
         Set<Long> chosen = present(node, node.latestWriteFrom(), node.disk().lastIndex());
         chosen.removeIf(index -> chosen.size() > 1 && random.nextBoolean());
-        damagedWrites += lose(node, chosen, true) ? 1 : 0;
+        damagedWrites += lose(node, chosen) ? 1 : 0;
     }
 
     private static Set<Long> present(CoreNode node, long first, long last) {
@@ -87,14 +87,14 @@ final class DiskDamage {
     }
 
     /** Returns whether enough copies survive; otherwise the disk stays as it is. */
-    private boolean lose(CoreNode node, Set<Long> chosen, boolean doubtful) {
+    private boolean lose(CoreNode node, Set<Long> chosen) {
         LogImage disk = node.disk();
         LogImage before = disk.copy();
         Map<Long, Entry> missing = lostBy(node);
         for (long index : chosen) {
             missing.put(index, Objects.requireNonNull(disk.find(index)));
         }
-        disk.lose(chosen, doubtful);
+        disk.lose(chosen);
         if (!chosen.isEmpty() && group.nodes().stream().allMatch(this::isAllowed)) {
             damagedLogs++;
             return true;

@@ -110,7 +110,7 @@ class FigureTwoTest {
     void appendOfALowerTermIsRejected() {
         Core core = Core.follower();
         Effects effects = core.receive(append(3, 3, 4, 3, command(4, 4)));
-        expectPromise(effects, AppendResponse.refused(ME, A, 4, 3, 0, 0), 0);
+        expectPromise(effects, AppendResponse.refused(ME, A, 4, 0, 0, 0), 0);
         assertThat(effects.write()).isNull();
     }
 
@@ -313,7 +313,7 @@ class FigureTwoTest {
     @DisplayName("Results: a response has the current term, so that an older leader or candidate updates itself")
     void answersHaveTheCurrentTerm() {
         Core core = Core.follower(new HardState(7, NodeId.NONE), Core.LOG);
-        expectPromise(core.receive(append(4, 3, 4, 0)), AppendResponse.refused(ME, A, 7, 3, 0, 0), 0);
+        expectPromise(core.receive(append(4, 3, 4, 0)), AppendResponse.refused(ME, A, 7, 0, 0, 0), 0);
         expectPromise(core.receive(new VoteRequest(B, ME, 6, 3, 4)), new VoteResponse(ME, B, 7, false), 0);
         Core leader = Core.leader();
         leader.receive(AppendResponse.refused(A, ME, 7, 3, 0, 0));

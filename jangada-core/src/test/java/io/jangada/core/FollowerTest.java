@@ -110,11 +110,13 @@ class FollowerTest {
     }
 
     @Test
-    void doesNotBelieveACommitIndexAfterItsLog() {
-        Core core = Core.following();
-        Effects effects = core.receive(new HeartbeatRequest(A, ME, 4, 8, 99));
-        assertThat(effects.applyTo()).isZero();
-        assertThat(core.raft.status().commitIndex()).isZero();
+    void aHeartbeatCommitsOnlyALogThatEndsWithAnEntryOfTheLeader() {
+        Core core = Core.follower();
+        assertThat(core.receive(new HeartbeatRequest(A, ME, 5, 8, 3)).applyTo()).isZero();
+        assertThat(Core.following()
+                        .receive(new HeartbeatRequest(A, ME, 4, 8, 99))
+                        .applyTo())
+                .isEqualTo(3);
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.jangada.core.model.LogState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.model.TermStart;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
@@ -234,17 +235,47 @@ class LeaderSnapshotTest {
         assertThat(waits(core, 1)).containsExactly(request(SNAPSHOT, 0, NOTHING));
     }
 
-    @Test
-    void aTransferIsFinishedIfEntriesCanFollowIt() {
+    /** Returns a leader that has taken a snapshot of entry 13 while B receives the one of entry 10. */
+    private static Core sendingOlderSnapshot() {
         Core core = asking();
         core.receive(wantsMore(64));
-        core.step(new Event.SnapshotTaken(Core.snapshot(11, 4)));
-        // The log still has the entries after the old snapshot.
+        core.step(new Event.SnapshotTaken(Core.snapshot(13, 5)));
+        return core;
+    }
+
+    @Test
+    void theLogKeepsTheEntriesAfterASnapshotUntilTheFollowerHasThem() {
+        Core core = sendingOlderSnapshot();
         expectMessages(core.step(new Event.PeerConnected(B)), request(SNAPSHOT, 0, NOTHING));
-        core.receive(wantsMore(64));
-        SnapshotMeta newest = Core.snapshot(13, 5);
-        core.step(new Event.SnapshotTaken(newest));
-        expectMessages(core.step(new Event.PeerConnected(B)), request(newest, 0, NOTHING));
+        assertThat(core.receive(answer(SnapshotOutcome.INSTALLED, 100)).loads())
+                .containsExactly(new Effects.Load(B, 5, 11, 13, 1 << 20));
+        core.after(50);
+        assertThat(core.raft.status().firstIndex()).isEqualTo(11);
+        core.receive(AppendResponse.matched(B, ME, 5, 11));
+        core.after(50);
+        assertThat(core.raft.status().firstIndex()).isEqualTo(12);
+        core.receive(AppendResponse.matched(B, ME, 5, 13));
+        core.after(50);
+        assertThat(core.raft.status().firstIndex()).isEqualTo(13);
+    }
+
+    @Test
+    void aSilentFollowerKeepsItsEntriesForTenElectionTimeouts() {
+        Core core = sendingOlderSnapshot();
+        for (int round = 1; round <= 200; round++) {
+            assertThat(core.raft.status().firstIndex()).isEqualTo(11);
+            core.after(50);
+            core.sync();
+            core.receive(new HeartbeatResponse(A, ME, 5, round, 13));
+        }
+        assertThat(core.raft.status().firstIndex()).isEqualTo(13);
+    }
+
+    @Test
+    void aLeaderThatStepsDownCompactsTheKeptEntries() {
+        Core core = sendingOlderSnapshot();
+        core.step(new Event.StepDown(1));
+        assertThat(core.raft.status().firstIndex()).isEqualTo(13);
     }
 
     @Test
@@ -290,13 +321,20 @@ class LeaderSnapshotTest {
     }
 
     @Test
-    void aSnapshotThatNoLongerReachesTheLogIsFollowedByAnother() {
+    void aNearlyFullDiskKeepsNoEntriesSoAnotherSnapshotFollows() {
+        Core core = sendingOlderSnapshot();
+        core.step(new Event.Space(SpaceLevel.SCARCE));
+        core.after(50);
+        expectMessages(core.receive(answer(SnapshotOutcome.INSTALLED, 100)), request(Core.snapshot(13, 5), 0, NOTHING));
+        assertThat(stateOfB(core)).isEqualTo(PeerProgress.State.SNAPSHOT);
+    }
+
+    @Test
+    void aSnapshotThatTheLogHasPassedDuringTheQueryIsNotSent() {
         Core core = asking();
-        core.receive(wantsMore(64));
         SnapshotMeta newer = Core.snapshot(13, 5);
         core.step(new Event.SnapshotTaken(newer));
-        expectMessages(core.receive(answer(SnapshotOutcome.INSTALLED, 100)), request(newer, 0, NOTHING));
-        assertThat(stateOfB(core)).isEqualTo(PeerProgress.State.SNAPSHOT);
+        expectMessages(core.receive(wantsMore(0)), request(newer, 0, NOTHING));
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
@@ -26,6 +27,7 @@ import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.HardState;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.step.Effects;
@@ -244,7 +246,7 @@ class LeaderTest {
         Core core = Core.settledLeader();
         expectPromise(core.receive(new VoteRequest(B, ME, 5, 9, 5)), new VoteResponse(ME, B, 5, false), 1);
         expectPromise(core.receive(new PreVoteRequest(B, ME, 6, 9, 5)), new PreVoteResponse(ME, B, 6, 5, false), 1);
-        expectPromise(core.receive(append(5, 4, 5, 4)), AppendResponse.refused(ME, A, 5, 4, 0, 0), 1);
+        expectPromise(core.receive(append(5, 4, 5, 4)), AppendResponse.refused(ME, A, 5, 0, 0, 0), 1);
         expectNothing(core.receive(new HeartbeatRequest(A, ME, 5, 1, 9)));
         core.expectRole(RoleName.LEADER, 5);
     }
@@ -260,19 +262,34 @@ class LeaderTest {
 
     /** Its data folder was restored from an older copy, so it cannot know that entries are missing. */
     @Test
-    void aFollowerThatHasLostEntriesGetsThemAgain() {
+    void aFollowerThatHasGoneBackIsReportedAndGetsTheEntriesAgain() {
+        Core core = Core.settledLeader();
+        core.after(50);
+        expectMessages(
+                core.receive(new HeartbeatResponse(A, ME, 5, 1, 2)), new AppendRequest(ME, A, 5, 4, 5, List.of(), 4));
+        Effects rejected = core.receive(AppendResponse.refused(A, ME, 5, 4, 1, 2));
+        assertThat(rejected.loads()).containsExactly(new Effects.Load(A, 5, 3, 4, 1 << 20));
+        assertThat(rejected.warnings())
+                .singleElement()
+                .asString()
+                .contains("member 2 has gone back", "entry 4", "entry 2");
+        assertThat(core.raft.status().commitIndex()).isEqualTo(4);
+    }
+
+    /** The follower has rejected an append that this node sent in an earlier term. */
+    @Test
+    void theRejectionOfAnOlderTermIsNoMismatch() {
         Core core = Core.settledLeader();
         core.step(new Event.PeerConnected(A));
-        core.receive(AppendResponse.refused(A, ME, 5, 4, 1, 2));
-        long firstSent = 0;
-        for (int round = 1; round <= 60 && firstSent == 0; round++) {
-            core.after(50);
-            core.receive(new HeartbeatResponse(B, ME, 5, round, 4));
-            Effects answered = core.receive(new HeartbeatResponse(A, ME, 5, round, 2));
-            firstSent = answered.loads().isEmpty() ? 0 : answered.loads().get(0).fromIndex();
-        }
-        assertThat(firstSent).isEqualTo(3);
-        assertThat(core.raft.status().commitIndex()).isEqualTo(4);
+        Message rejection = Core.follower(new HardState(5, NodeId.NONE), Core.LOG)
+                .receive(append(4, 4, 4, 0))
+                .promises()
+                .get(0)
+                .message();
+        AppendResponse response = (AppendResponse) rejection;
+        expectNothing(core.receive(AppendResponse.refused(
+                A, ME, 5, response.matchIndex(), response.conflictTerm(), response.conflictIndex())));
+        assertThat(core.raft.progress(core.now).get(0).matchIndex()).isEqualTo(4);
     }
 
     /**

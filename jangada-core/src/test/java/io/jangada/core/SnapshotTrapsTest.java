@@ -20,7 +20,6 @@ import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
-import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogState;
@@ -220,22 +219,19 @@ class SnapshotTrapsTest {
     }
 
     @Test
-    void trap25ASnapshotThatContradictsCommittedEntriesIsRejected() {
-        Core core = Core.following();
-        core.receive(append(4, 3, 4, 3));
+    void trap25ASnapshotThatContradictsCommittedEntriesStopsTheNode() {
         for (SnapshotMeta wrong : List.of(snapshot(3, 3), snapshot(2, 4), snapshot(9, 3))) {
-            Effects asked = core.receive(last(4, wrong));
-            assertThat(asked.stageChunks()).isEmpty();
-            assertThat(asked.promises())
-                    .extracting(Effects.Promise::message)
-                    .containsExactly(new SnapshotResponse(
-                            ME, A, 4, wrong.index(), wrong.fingerprint(), SnapshotOutcome.REJECTED, 0));
+            Core core = Core.following();
+            core.receive(append(4, 3, 4, 3));
             Effects complete = complete(core, wrong);
             assertThat(complete.install()).isNull();
             assertThat(complete.write()).isNull();
+            Effects asked = core.receive(last(4, wrong));
+            assertThat(asked.stageChunks()).isEmpty();
+            assertThat(asked.stop()).contains("its history differs", "a snapshot of entry " + wrong.index());
+            assertThat(core.raft.status().lastIndex()).isEqualTo(3);
+            assertThat(core.raft.status().snapshotIndex()).isZero();
         }
-        assertThat(core.raft.status().lastIndex()).isEqualTo(3);
-        assertThat(core.raft.status().snapshotIndex()).isZero();
     }
 
     /** The core never waits for the disk. */

@@ -54,7 +54,7 @@ class TermGateTest {
     void aRequestWithALowerTermIsAnsweredWithTheCurrentTerm() {
         Core core = Core.follower();
         expectPromise(core.receive(new VoteRequest(A, ME, 3, 9, 9)), new VoteResponse(ME, A, 4, false), 0);
-        expectPromise(core.receive(append(3, 3, 4, 3)), AppendResponse.refused(ME, A, 4, 3, 0, 0), 0);
+        expectPromise(core.receive(append(3, 3, 4, 3)), AppendResponse.refused(ME, A, 4, 0, 0, 0), 0);
         expectPromise(core.receive(new HeartbeatRequest(A, ME, 3, 6, 3)), new HeartbeatResponse(ME, A, 4, 0, 3), 0);
         expectPromise(core.receive(new ReadIndexRequest(A, ME, 3, 6)), new ReadIndexResponse(ME, A, 4, 6, false, 0), 0);
         expectPromise(core.receive(new PreVoteRequest(A, ME, 3, 9, 9)), new PreVoteResponse(ME, A, 3, 4, false), 0);

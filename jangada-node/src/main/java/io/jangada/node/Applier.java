@@ -69,7 +69,8 @@ final class Applier<R> implements Worker {
         SnapshotMeta restore = recovery.restore();
         if (restore != null) {
             queue.add(new ApplyQueue.Install<>(restore));
-        } else if (recovery.recovered().applied() > lastIndex) {
+        }
+        if (recovery.recovered().applied() > (restore == null ? lastIndex : restore.index())) {
             queue.add(new ApplyQueue.Commit<>(recovery.recovered().applied(), List.of(), List.of()));
         }
     }

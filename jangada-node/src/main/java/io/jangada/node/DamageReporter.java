@@ -64,7 +64,7 @@ final class DamageReporter {
                     "the end of the log of node {} is damaged: the node may have acknowledged entries up to {}. Until a"
                             + " leader has sent them again, it votes as if it had them",
                     self,
-                    text(current.promised().possible()));
+                    text(current.promised().certain()));
         }
     }
 
@@ -81,11 +81,10 @@ final class DamageReporter {
                     current.silent());
         } else {
             LOG.warn(
-                    "node {} still waits for a leader that has the entries it acknowledged: certainly up to {},"
-                            + " possibly up to {}. Bring back the missing members, or see 'jangada recover'",
+                    "node {} still waits for a leader that has the entries it acknowledged, up to {}. Bring back the"
+                            + " missing members, or see 'jangada recover'",
                     self,
-                    text(current.promised().certain()),
-                    text(current.promised().possible()));
+                    text(current.promised().certain()));
         }
     }
 

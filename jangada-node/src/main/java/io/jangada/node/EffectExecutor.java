@@ -12,9 +12,12 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out the effects of each step of the core: sends messages, and passes work to the workers. */
 final class EffectExecutor<R> {
+    private static final Logger LOG = LoggerFactory.getLogger(EffectExecutor.class);
     private static final long APPLY_BYTES = 4 << 20;
     private static final long MAX_QUEUED_BYTES = 32 << 20;
     private static final long MAX_QUEUED_ENTRIES = 10_000;
@@ -115,6 +118,9 @@ final class EffectExecutor<R> {
         }
         passToBackground(effects);
         answerRequests(effects, nowNanos);
+        for (String warning : effects.warnings()) {
+            LOG.warn("node {}: {}", raft.status().self(), warning);
+        }
         if (effects.membership() != null) {
             connectToMembers();
         }
@@ -199,6 +205,7 @@ final class EffectExecutor<R> {
         List<Entry> entries = lagging ? List.of() : raft.entries(passedToApplier + 1, toIndex, APPLY_BYTES);
         workers.applier().commit(toIndex, entries, proposals);
         raft.entriesTaken(toIndex);
+        workers.journal().committed(toIndex);
         passedToApplier = toIndex;
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.api.StorageSpace;
+import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
@@ -8,23 +9,28 @@ import java.io.IOException;
 import java.util.Queue;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The only writer of the log. Each step writes all batches that have queued up since the last one and makes them
  * durable with a single sync (group commit).
  *
- * <p>It also measures the free disk space: at most every 100 ms while it writes, once a second otherwise.
+ * <p>It also writes {@link Checkpoints}, and measures the free disk space: at most every 100 ms while it writes, once a
+ * second otherwise.
  *
  * <p>A failed write or sync is final. The journal reports it and writes nothing more, because after a failed fsync the
  * kernel may have discarded the data, and a second fsync could succeed without it.
  */
 final class Journal implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
     private static final long SPACE_INTERVAL_BUSY_NANOS = 100_000_000;
     private static final long SPACE_INTERVAL_IDLE_NANOS = 1_000_000_000;
 
     private final Storage storage;
     private final Inbox<?> inbox;
     private final WriteTimer timer;
+    private final Checkpoints checkpoints;
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(1024);
     private volatile Runnable signal = () -> {};
     private volatile @Nullable Runnable whenSpaceIsLow;
@@ -33,10 +39,11 @@ final class Journal implements Worker {
     private boolean measured;
     private long measuredAtNanos;
 
-    Journal(Storage storage, Inbox<?> inbox, Meters meters) {
+    Journal(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
         this.storage = storage;
         this.inbox = inbox;
         this.timer = new WriteTimer(meters);
+        this.checkpoints = new Checkpoints(storage, clock);
     }
 
     /**
@@ -59,6 +66,29 @@ final class Journal implements Worker {
         signal.run();
     }
 
+    /** Records that the log is committed up to this index. Called by the loop. */
+    void committed(long index) {
+        if (checkpoints.committed(index)) {
+            signal.run();
+        }
+    }
+
+    /** Returns whether {@link #writeLastCheckpoint} has anything to write. Call it after the last step. */
+    boolean needsLastCheckpoint() {
+        return !failed && checkpoints.isOutstanding();
+    }
+
+    /** Writes the outstanding checkpoint after the last step. Batches that are still queued are not written. */
+    void writeLastCheckpoint() {
+        // A queued batch may replace the entry that the storage has at the commit index.
+        long committed = queue.isEmpty() ? checkpoints.commitIndex() : 0;
+        try {
+            checkpoints.writeAndSync(committed, 0);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("cannot write the last checkpoint of the log. No entry is lost; check the disk", e);
+        }
+    }
+
     @Override
     public long runOnce(long nowNanos) {
         if (failed) {
@@ -66,6 +96,7 @@ final class Journal implements Worker {
             return Long.MAX_VALUE;
         }
         try {
+            long committed = checkpoints.commitIndex();
             long last = 0;
             for (WriteBatch batch = queue.poll(); batch != null; batch = queue.poll()) {
                 timer.writing(batch);
@@ -73,12 +104,16 @@ final class Journal implements Worker {
                 last = batch.sequence();
             }
             if (last > 0) {
+                checkpoints.beforeSync(committed, nowNanos);
                 timer.syncing();
                 storage.sync();
                 timer.synced();
                 inbox.persisted(last);
+                checkpoints.plan();
+            } else {
+                checkpoints.whileIdle(committed, nowNanos);
             }
-            return measureSpace(nowNanos);
+            return Math.min(measureSpace(nowNanos), checkpoints.deadlineNanos());
         } catch (IOException | RuntimeException | Error e) {
             failed = true;
             inbox.failed(

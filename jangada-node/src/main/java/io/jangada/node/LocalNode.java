@@ -77,8 +77,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
         boolean hosted = ports.transport() instanceof GroupTransport;
         this.inbox = new Inbox<>(initial.inboxCapacity(), hosted);
         this.config = new CurrentConfig(initial, hosted, inbox::reconfigured);
-        LogPosition applied = Restores.trustedPosition(stateMachine, ports);
-        Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied);
+LogPosition applied = Restores.trustedPosition(stateMachine, ports);
+Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied).committedTo(ports.storage().recoveredCommitIndex());
         Raft raft = stateMachine instanceof Witness
                 ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime())
                 : Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());
@@ -90,7 +90,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), writer, start, recovery);
         this.workers = new Workers<>(
-                new Journal(ports.storage(), inbox, monitor.meters()),
+                new Journal(ports.storage(), inbox, monitor.meters(), clock),
                 new Applier<>(stateMachine, ports, inbox, trigger, recovery, monitor.meters()),
                 new BackgroundWorker(ports.storage(), ports.snapshots(), inbox, monitor),
                 writer,

@@ -165,6 +165,16 @@ record Recovery(
         }
     }
 
+    /** Returns a start after this committed entry of the log. The state machine applies up to it before any read. */
+    Recovery committedTo(long commitIndex) {
+        LogState log = recovered.log();
+        if (commitIndex <= recovered.applied() || commitIndex > log.lastIndex() || recovered.lacksBeginning()) {
+            return this;
+        }
+        Recovered later = new Recovered(log, recovered.snapshot(), commitIndex, termAt(log, commitIndex));
+        return new Recovery(later, stateMachineIndex, restore);
+    }
+
     /**
      * Returns the membership before the entries that a leader has to send again, if the log lacks its beginning. The
      * protocol meanwhile uses a later membership to find the other members, which must not get into a snapshot.

@@ -3,6 +3,7 @@ package io.jangada.node;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -62,7 +63,29 @@ final class Shutdown<R> {
                     : runners.get(i).awaitEnd(leftNanos());
             if (!ended) {
                 abandon(worker, runners.get(i));
+            } else if (worker == workers.journal()) {
+                writeLastCheckpoint();
             }
+        }
+    }
+
+    /** Uses a thread of its own, because the disk may hang, and an interrupt of the caller would close the file. */
+    private void writeLastCheckpoint() {
+        if (!workers.journal().needsLastCheckpoint()) {
+            return;
+        }
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        Thread thread = new Thread(
+                () -> {
+                    workers.journal().writeLastCheckpoint();
+                    written.complete(true);
+                },
+                "jangada-" + self + "-checkpoint");
+        thread.setDaemon(true);
+        thread.start();
+        if (!written.completeOnTimeout(false, leftNanos(), TimeUnit.NANOSECONDS).join()) {
+            portsInUse = true;
+            report("the disk of the log", thread);
         }
     }
 

@@ -19,7 +19,7 @@ final class SnapshotSchedule {
     }
 
     void applied(Entry entry) {
-        bytes += entry.weight();
+        bytes += entry.index() > countedFrom ? entry.weight() : 0;
     }
 
     /** Starts to count after this index. */

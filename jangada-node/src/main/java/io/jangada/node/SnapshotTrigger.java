@@ -98,13 +98,13 @@ final class SnapshotTrigger {
     }
 
     void applied(Entry entry) {
+        schedule.applied(entry);
+        tail.add(entry);
         if (entry.index() <= index) {
             return; // The state machine started with less than the protocol, and catches up.
         }
         index = entry.index();
         term = entry.term();
-        schedule.applied(entry);
-        tail.add(entry);
         updateMembership(entry);
     }
 

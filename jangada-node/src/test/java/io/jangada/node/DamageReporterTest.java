@@ -101,12 +101,12 @@ final class DamageReporterTest {
         log.observe(end, START);
         assertThat(lines())
                 .containsExactly("WARN the end of the log of node " + SELF
-                        + " is damaged: the node may have acknowledged entries up to 25 of term 4. Until a leader has"
+                        + " is damaged: the node may have acknowledged entries up to 20 of term 3. Until a leader has"
                         + " sent them again, it votes as if it had them");
         log.observe(end, START + 10 * SECOND);
         assertThat(lines())
                 .containsExactly("WARN node " + SELF + " still waits for a leader that has the entries it"
-                        + " acknowledged: certainly up to 20 of term 3, possibly up to 25 of term 4. Bring back the"
+                        + " acknowledged, up to 20 of term 3. Bring back the"
                         + " missing members, or see 'jangada recover'");
         log.observe(Damage.NONE, START + 11 * SECOND);
         assertThat(lines())

@@ -49,7 +49,7 @@ final class EffectHarness {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
         workers = new Workers<>(
-                new Journal(storage, inbox, monitor.meters()),
+                new Journal(storage, inbox, monitor.meters(), () -> 0),
                 new Applier<>(machine, ports, inbox, trigger, recovery, monitor.meters()),
                 new BackgroundWorker(storage, snapshots, inbox, monitor),
                 writer,

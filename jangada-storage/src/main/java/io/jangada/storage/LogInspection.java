@@ -240,9 +240,9 @@ public final class LogInspection implements Closeable {
                     record.position(),
                     header.size(),
                     header.sequence(),
-                    header.firstIndex(),
+                    header.isCheckpoint() ? 0 : header.firstIndex(),
                     header.count(),
-                    header.term(),
+                    header.isCheckpoint() ? 0 : header.term(),
                     description));
         }
 

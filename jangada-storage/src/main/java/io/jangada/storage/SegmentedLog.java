@@ -36,6 +36,7 @@ public final class SegmentedLog implements Storage {
     private final Disk disk;
     private final FolderIdentity folder;
     private final LogState recovered;
+    private final long recoveredCommitIndex;
     private final LogWriter writer;
     private final LogReader reader;
     private final SpaceMonitor space;
@@ -53,6 +54,7 @@ public final class SegmentedLog implements Storage {
         this.disk = disk;
         this.folder = folder;
         this.recovered = recovered.state();
+        this.recoveredCommitIndex = recovered.checkpoint().commitIndex();
         this.writer = writer;
         this.reader = new LogReader(disk, folder, recovered.index());
         this.space = space;
@@ -147,6 +149,22 @@ public final class SegmentedLog implements Storage {
             failure.set(e);
             throw e;
         }
+    }
+
+    @Override
+    public boolean writeCheckpoint(long commitIndex) throws IOException {
+        checkOpen();
+        try {
+            return writer.appendCheckpoint(commitIndex);
+        } catch (IOException | RuntimeException | Error e) {
+            failure.set(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public long recoveredCommitIndex() {
+        return recoveredCommitIndex;
     }
 
     @Override

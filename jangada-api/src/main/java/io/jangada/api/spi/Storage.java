@@ -10,7 +10,8 @@ import java.util.List;
 /**
  * The durable log of a node: its term, vote and entries, written in one order.
  *
- * <p>One thread calls {@link #write} and {@link #sync}. Any other thread may call {@link #read} at the same time.
+ * <p>One thread at a time calls {@link #write}, {@link #writeCheckpoint} and {@link #sync}. Any other thread may call
+ * {@link #read} at the same time.
  *
  * <p>If {@code write} or {@code sync} throws an exception, the storage rejects every further call except
  * {@link #close}. After a failed fsync, the operating system can report success for data that never reached the disk.
@@ -41,6 +42,32 @@ public interface Storage extends AutoCloseable {
 
     /** Makes all written batches durable, with one fsync. */
     void sync() throws IOException;
+
+    /**
+     * Appends a checkpoint. It is durable only after the next {@link #sync}, and records two things:
+     *
+     * <ul>
+     *   <li>All earlier syncs were completed. If those batches are damaged later, recovery can tell that from an
+     *       unfinished write, and reports them as {@linkplain io.jangada.core.model.Promised#certain certain}.
+     *   <li>The log is committed up to this index, for {@link #recoveredCommitIndex}.
+     * </ul>
+     *
+     * <p>The node calls this shortly after its last write, and regularly between writes. Storage that wraps another
+     * forwards the call.
+     *
+     * @return whether anything was appended; the default stores no checkpoints and returns false
+     */
+    default boolean writeCheckpoint(long commitIndex) throws IOException {
+        return false;
+    }
+
+    /**
+     * Returns an entry of the {@link #recovered} log that a checkpoint has recorded as committed; 0 if there is none.
+     * The node applies the entries up to it at its start, without a leader.
+     */
+    default long recoveredCommitIndex() {
+        return 0;
+    }
 
     /**
      * Returns consecutive entries from {@code fromIndex} up to and including {@code toIndex}: as many as have a total

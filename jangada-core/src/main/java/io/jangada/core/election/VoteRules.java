@@ -13,39 +13,36 @@ public final class VoteRules {
     private VoteRules() {}
 
     /** Answers a RequestVote of the current term (Figure 2, receiver step 2; §5.4.1). */
-    public static Grant vote(HardState state, RaftLog log, LogDamage damage, VoteRequest request) {
+    public static boolean vote(HardState state, RaftLog log, LogDamage damage, VoteRequest request) {
         boolean free = state.votedFor().isNone() || state.votedFor().equals(request.from());
-        return request.term() == state.term() && free
-                ? compare(log, damage, new LogPosition(request.lastLogIndex(), request.lastLogTerm()))
-                : Grant.NONE;
+        return request.term() == state.term()
+                && free
+                && isUpToDate(log, damage, new LogPosition(request.lastLogIndex(), request.lastLogTerm()));
     }
 
     /**
      * Answers a pre-vote: this node would vote in that term, and has not heard from a leader recently (thesis §9.6).
      */
-    public static Grant preVote(
+    public static boolean preVote(
             HardState state, RaftLog log, LogDamage damage, PreVoteRequest request, boolean leaderIsLive) {
-        return !leaderIsLive && request.term() > state.term()
-                ? compare(log, damage, new LogPosition(request.lastLogIndex(), request.lastLogTerm()))
-                : Grant.NONE;
+        return !leaderIsLive
+                && request.term() > state.term()
+                && isUpToDate(log, damage, new LogPosition(request.lastLogIndex(), request.lastLogTerm()));
     }
 
     /**
-     * Returns the value of a node's vote for itself. A node that has lost acknowledged entries cannot vote for itself,
-     * but it can win with the votes of others.
+     * Returns whether a node's vote for itself counts. It does not if the node has lost acknowledged entries, but the
+     * node can win with the votes of others.
      */
-    public static Grant own(RaftLog log, LogDamage damage) {
-        return compare(log, damage, log.last());
+    public static boolean own(RaftLog log, LogDamage damage) {
+        return isUpToDate(log, damage, log.last());
     }
 
     /**
      * Compares logs by §5.4.1: the later last term wins, then the longer log. A damaged node votes as if it still had
      * the entries that it has lost.
      */
-    private static Grant compare(RaftLog log, LogDamage damage, LogPosition candidate) {
-        if (log.last().isAfter(candidate) || damage.rejects(candidate)) {
-            return Grant.NONE;
-        }
-        return damage.doubts(candidate) ? Grant.DOUBTFUL : Grant.PLAIN;
+    private static boolean isUpToDate(RaftLog log, LogDamage damage, LogPosition candidate) {
+        return !log.last().isAfter(candidate) && !damage.acknowledged().isAfter(candidate);
     }
 }

@@ -20,6 +20,8 @@ public record AppendCheck(Verdict verdict, long truncateAfter, List<Entry> fresh
         MISMATCH,
         /** No correct leader can have sent this request. */
         MALFORMED,
+        /** The entries would replace committed ones. */
+        CONFLICT_WITH_COMMITTED,
         /** The entries can be appended; {@code fresh} may be empty. */
         FITS,
         /** The entries can be appended once the log has been truncated after {@code truncateAfter}. */
@@ -46,7 +48,7 @@ public record AppendCheck(Verdict verdict, long truncateAfter, List<Entry> fresh
         long keep = fresh.get(0).index() - 1;
         // Committed entries are the same on every leader.
         return keep < log.commitIndex()
-                ? new AppendCheck(Verdict.MALFORMED, 0, List.of())
+                ? new AppendCheck(Verdict.CONFLICT_WITH_COMMITTED, 0, List.of())
                 : new AppendCheck(Verdict.CONFLICT, keep, fresh);
     }
 

@@ -35,6 +35,7 @@ public final class RaftLog {
     private long lastIndex;
     private long persistedIndex;
     private long commitIndex;
+    private long compactableIndex;
 
     /**
      * Creates the log from what the disk holds.
@@ -242,6 +243,15 @@ public final class RaftLog {
         if (taken.index() > snapshotIndex()) {
             snapshot = taken;
         }
+    }
+
+    /** Returns the last entry that a snapshot of this node has made unnecessary, except for a follower. */
+    public long compactableIndex() {
+        return compactableIndex;
+    }
+
+    public void setCompactableIndex(long index) {
+        compactableIndex = index;
     }
 
     /** Removes all entries up to this index. They must be applicable and covered by a snapshot. */

@@ -141,7 +141,7 @@ public final class ChangePlan {
 
     /**
      * Makes a learner a voter. A learner that the same change adds must catch up first: if the leader's disk lost the
-     * entry of this change, no node would know that the new voter may have a copy.
+     * entry of this change, no node would ask the new voter for its copy.
      */
     private @Nullable ChangeRefusal promote(NodeId node) {
         if (learners.contains(node) && !before.isMember(node)) {

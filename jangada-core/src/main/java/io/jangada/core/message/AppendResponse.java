@@ -6,7 +6,8 @@ import io.jangada.core.model.NodeId;
  * The response to an {@link AppendRequest}.
  *
  * @param success whether the follower's durable log equals the leader's up to {@code matchIndex}
- * @param matchIndex if rejected, the {@code prevLogIndex} of the request, which did not match
+ * @param matchIndex if rejected, the {@code prevLogIndex} of the request, which did not match; 0 if the request had an
+ *     older term
  * @param conflictTerm if rejected, the largest term in the follower's log up to {@code matchIndex} that is not above
  *     the {@code prevLogTerm} of the request; 0 if there is none. The leader continues from there
  * @param conflictIndex the last index with {@code conflictTerm}; 0 if there is none

@@ -12,7 +12,7 @@ import io.jangada.core.model.NodeId;
 public record PreVoteResponse(NodeId from, NodeId to, long term, long currentTerm, boolean granted, boolean doubtful)
         implements Message {
 
-    /** Creates a response that is not doubtful. */
+    /** Creates a response without {@code doubtful}. */
     public PreVoteResponse(NodeId from, NodeId to, long term, long currentTerm, boolean granted) {
         this(from, to, term, currentTerm, granted, false);
     }

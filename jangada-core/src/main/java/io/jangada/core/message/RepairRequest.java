@@ -13,7 +13,7 @@ import io.jangada.core.model.NodeId;
  * @param previous the last entry before the missing ones
  * @param toIndex the last missing entry
  * @param successor the first intact entry after the gap. If the end of the log is missing, the last entry that the node
- *     had or may have had, at {@code toIndex}
+ *     had, at {@code toIndex}
  * @param end the last intact entry before the next gap; equal to {@code successor} if there is only one
  */
 public record RepairRequest(

@@ -6,8 +6,8 @@ import java.util.Objects;
  * The properties of one member, which are replicated with the membership.
  *
  * @param address the address for the transport and the users of the group. The protocol does not interpret it
- * @param priority members with a higher priority are preferred as leaders; with {@link #NEVER_LEADS}, a member stands
- *     for election only on request. {@link #WITNESS} marks a witness
+ * @param priority members with a higher priority are preferred as leaders; see also {@link #NEVER_LEADS}.
+ *     {@link #WITNESS} marks a witness
  * @param incarnation the random number of the member's data folder; 0 while it is unknown. A member with another number
  *     has lost its data
  */
@@ -15,7 +15,10 @@ public record MemberInfo(String address, int priority, long incarnation) {
     /** The properties of a member without an address, with the default priority. */
     public static final MemberInfo UNKNOWN = new MemberInfo("", 0, 0);
 
-    /** The priority of a member that votes, but leads only on request. */
+    /**
+     * The priority of a member that votes but should not lead. It stands for election last, and transfers leadership at
+     * once if it wins. It serves as the leader only on request, or while no voter with a higher priority is reachable.
+     */
     public static final int NEVER_LEADS = -1;
 
     /** The priority of a witness: a member that votes and stores the log, but has no state. */

@@ -89,34 +89,6 @@ final class EntriesAfterGaps {
         return null;
     }
 
-    /** Returns whether this holds an entry that a log with this last entry lacks and could take next. */
-    boolean hasNextAfter(LogPosition last) {
-        for (Salvage part : parts) {
-            long next = Math.min(part.lastIndex(), last.index() + 1);
-            if (part.firstIndex() <= next && new LogPosition(next, termAt(part, next)).isAfter(last)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Returns whether two consecutive entries show that the log went from an earlier term to a later one without this
-     * term. {@code before} is a position that may precede one of the parts.
-     */
-    boolean skipsTerm(long term, LogPosition before) {
-        for (Salvage part : parts) {
-            long previous = before.index() + 1 == part.firstIndex() ? before.term() : Long.MAX_VALUE;
-            for (TermStart run : part.terms()) {
-                if (previous < term && term < run.term()) {
-                    return true;
-                }
-                previous = run.term();
-            }
-        }
-        return false;
-    }
-
     /** Returns the last index, at most that of {@code entry}, with the same term; 0 if there is none. */
     long lastSharedWith(LogPosition entry) {
         long shared = 0;

@@ -25,19 +25,24 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The damaged part of this node's log: the intact entries after its gaps, and the positions of lost entries that this
- * node may have acknowledged. On an undamaged node, both are empty.
+ * The damaged part of this node's log: the intact entries after its gaps, and the last lost entry that this node may
+ * have acknowledged. An undamaged node has neither.
+ *
+ * <p>Only entries that are known to have been durable count. An unfinished write is no damage: the node has not
+ * acknowledged it, so its remains are removed (decision 0014).
  *
  * <p>{@link RaftLog} contains only the entries before the first gap. If the snapshot before the log is missing, it
  * contains none.
  */
 public final class LogDamage {
+    private static final LogPosition NOWHERE = Promised.NOTHING.certain();
+
     private final RaftConfig config;
     private final RaftLog log;
     private final WriteStream writes;
     private final MembershipLog memberships;
     private final EntriesAfterGaps later;
-    private Promised acknowledged = Promised.NOTHING;
+    private LogPosition acknowledged = NOWHERE;
 
     /**
      * @param recovered the complete state of the disk
@@ -65,6 +70,9 @@ public final class LogDamage {
         }
         this.acknowledged = acknowledgedBy(recovered);
         writeAcknowledged();
+        if (acknowledged.equals(NOWHERE) && !recovered.log().promised().isNothing()) {
+            writes.acknowledged(Promised.NOTHING);
+        }
         clearIfRegained();
     }
 
@@ -81,38 +89,35 @@ public final class LogDamage {
     }
 
     /**
-     * Returns which lost entries this node may have acknowledged.
-     *
-     * <p>The disk reports this in part. In addition, applied entries and a log without its snapshot were certainly
-     * durable. Entries after a gap were possibly durable: a power failure during the last write leaves the same traces.
+     * Returns the last lost entry that was durable. The disk reports this in part. In addition, applied entries and a
+     * log without its snapshot were durable.
      */
-    private Promised acknowledgedBy(Recovered recovered) {
+    private LogPosition acknowledgedBy(Recovered recovered) {
         LogState disk = recovered.log();
         LogPosition certain = disk.promised().certain();
-        LogPosition possible = max(disk.promised().possible(), later.last());
-        for (Salvage part : disk.salvage()) {
-            possible = max(possible, part.last());
-        }
         if (recovered.lacksBeginning()) {
-            certain = max(certain, max(later.last(), new LogPosition(disk.firstIndex() - 1, disk.prevTerm())));
+            LogPosition base = new LogPosition(disk.firstIndex() - 1, disk.prevTerm());
+            Salvage first = later.first();
+            certain = max(certain, first == null ? base : max(base, first.last()));
         }
         if (recovered.applied() > log.lastIndex()) {
-            certain = max(certain, new LogPosition(recovered.applied(), appliedTerm(recovered, possible)));
+            certain = max(certain, new LogPosition(recovered.applied(), appliedTerm(recovered)));
         }
-        return new Promised(certain, max(possible, certain));
+        return certain;
     }
 
     /**
      * Returns the term of the last applied entry, which the log has lost. If the term is unknown, the result is the
      * highest possible one: with a lower term, a candidate that lacks the entry could win.
      */
-    private long appliedTerm(Recovered recovered, LogPosition lastKnown) {
+    private long appliedTerm(Recovered recovered) {
         Salvage part = later.partWith(recovered.applied());
         if (recovered.appliedTerm() > 0) {
             return recovered.appliedTerm();
         } else if (part != null) {
             return EntriesAfterGaps.termAt(part, recovered.applied());
         }
+        LogPosition lastKnown = max(recovered.log().promised().possible(), later.last());
         boolean isBefore = recovered.applied() <= lastKnown.index();
         return isBefore ? lastKnown.term() : recovered.log().hardState().term();
     }
@@ -121,14 +126,19 @@ public final class LogDamage {
         return a.isAfter(b) ? a : b;
     }
 
-    /** Returns the lost entries that this node may have acknowledged. */
-    Promised acknowledged() {
+    /** Returns the last lost entry that this node may have acknowledged; index 0 if there is none. */
+    public LogPosition acknowledged() {
         return acknowledged;
+    }
+
+    /** Returns {@link #acknowledged} as the disk stores it. */
+    Promised promised() {
+        return new Promised(acknowledged, acknowledged);
     }
 
     /** Returns whether the log ends before an entry that this node may have acknowledged. */
     public boolean lacksAcknowledged() {
-        return acknowledged.possible().isAfter(log.last());
+        return acknowledged.isAfter(log.last());
     }
 
     /** Returns whether the snapshot before the log is missing. Only a leader's snapshot or entries can replace it. */
@@ -173,30 +183,8 @@ public final class LogDamage {
     }
 
     /** Returns all members of {@link #knownMembership}. */
-    public Set<NodeId> knownMembers() {
+    Set<NodeId> knownMembers() {
         return new TreeSet<>(knownMembership().members());
-    }
-
-    /**
-     * Returns whether this node must not vote for a candidate with this last entry. That is the case if
-     *
-     * <ul>
-     *   <li>this node certainly acknowledged an entry that the candidate lacks;
-     *   <li>an entry after a gap proves that the candidate lacks an entry which this node can still supply. Only the
-     *       entry at the candidate's last index and the next one count: further entries are useless without them;
-     *   <li>the log skipped the term of the candidate's last entry. Then no entry of that term is committed: the leader
-     *       of a later term would have it.
-     * </ul>
-     */
-    public boolean rejects(LogPosition candidate) {
-        return acknowledged.certain().isAfter(candidate)
-                || later.hasNextAfter(candidate)
-                || later.skipsTerm(candidate.term(), acknowledged.certain());
-    }
-
-    /** Returns whether this node may have acknowledged an entry that a candidate with this last entry lacks. */
-    public boolean doubts(LogPosition candidate) {
-        return acknowledged.possible().isAfter(candidate);
     }
 
     /** Returns whether this node has this entry, in the log or after a gap. */
@@ -303,26 +291,34 @@ public final class LogDamage {
     }
 
     /**
-     * Stores the acknowledged positions again. Needed with the first write, and with each write that removes the
-     * records from which the disk derives them.
+     * Stores the acknowledged position again. Needed with the first write, and with each write that removes the records
+     * from which the disk derives it.
      */
     public void writeAcknowledged() {
-        if (!acknowledged.isNothing()) {
-            writes.acknowledged(acknowledged);
+        if (!acknowledged.equals(NOWHERE)) {
+            writes.acknowledged(promised());
         }
     }
 
     /**
-     * Clears the acknowledged positions once the durable log reaches them again.
+     * Clears the acknowledged position once the durable log reaches it again.
      *
      * <p>Such a log contains every committed entry that this node acknowledged: its last entry was created by the same
      * leader as the last acknowledged one, or by a later leader.
      */
     public void clearIfRegained() {
         LogPosition durable = new LogPosition(log.persistedIndex(), log.termAt(log.persistedIndex()));
-        if (!acknowledged.isNothing() && !acknowledged.possible().isAfter(durable)) {
-            acknowledged = Promised.NOTHING;
+        if (!acknowledged.equals(NOWHERE) && !acknowledged.isAfter(durable)) {
+            acknowledged = NOWHERE;
             writes.acknowledged(Promised.NOTHING);
         }
+    }
+
+    /**
+     * Removes the entries after gaps if the log lacks nothing that was durable: they are the remains of an unfinished
+     * write. Returns whether this changes the known membership.
+     */
+    public boolean removeUnfinishedWrite() {
+        return !later.isEmpty() && !later.isSnapshotMissing() && acknowledged.equals(NOWHERE) && removeAfterGaps();
     }
 }

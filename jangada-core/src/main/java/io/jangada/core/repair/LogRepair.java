@@ -77,27 +77,23 @@ public final class LogRepair {
 
     /** Returns whether entries are missing at the end of the log that this node certainly had. */
     private boolean lacksEnd() {
-        return damage.firstAfterGap() == null && isMissing(damage.acknowledged().certain());
+        return damage.firstAfterGap() == null && isMissing(damage.acknowledged());
     }
 
     private boolean isMissing(LogPosition entry) {
-        return entry.isAfter(log.last()) && entry.index() > log.lastIndex();
+        return entry.index() > log.lastIndex() && entry.isAfter(log.last());
     }
 
     /** Returns the entries to request next, or null. */
     private @Nullable Missing missing() {
         Salvage later = damage.firstAfterGap();
-        if (damage.isSnapshotMissing()
-                || (later == null && damage.acknowledged().isNothing())) {
+        if (damage.isSnapshotMissing()) {
             return null;
         }
         if (later != null) {
             return new Missing(later.firstIndex() - 1, later.first(), later.last());
         }
-        // An entry that was possibly never written is requested too. If a member has it, this node has no doubt left.
-        LogPosition end = lacksEnd()
-                ? damage.acknowledged().certain()
-                : damage.acknowledged().possible();
+        LogPosition end = damage.acknowledged();
         return isMissing(end) ? new Missing(end.index(), end, end) : null;
     }
 
@@ -210,11 +206,11 @@ public final class LogRepair {
     public Damage report() {
         Salvage later = damage.firstAfterGap();
         if (later == null && !lacksEnd()) {
-            return damage.acknowledged().isNothing()
+            return damage.acknowledged().index() == 0
                     ? Damage.NONE
-                    : new Damage(0, 0, damage.acknowledged(), List.of(), List.of());
+                    : new Damage(0, 0, damage.promised(), List.of(), List.of());
         }
-        long last = later == null ? damage.acknowledged().certain().index() : later.firstIndex() - 1;
+        long last = later == null ? damage.acknowledged().index() : later.firstIndex() - 1;
         List<NodeId> lacking = new ArrayList<>();
         List<NodeId> silent = new ArrayList<>();
         targets.forEach((node, target) -> {
@@ -224,7 +220,7 @@ public final class LogRepair {
                 silent.add(node);
             }
         });
-        return new Damage(log.lastIndex() + 1, last, damage.acknowledged(), lacking, silent);
+        return new Damage(log.lastIndex() + 1, last, damage.promised(), lacking, silent);
     }
 
     public void setConfig(RaftConfig value) {

@@ -1,7 +1,5 @@
 package io.jangada.core.replication;
 
-import io.jangada.core.config.Timing;
-
 /**
  * Detects that a follower lacks entries which a leader has sent it.
  *
@@ -13,16 +11,12 @@ final class LossCheck {
     private long round;
 
     private long sentIndex;
-    private long matchIndex;
-    /** The number of consecutive checks in which the follower lacked entries that it had acknowledged. */
-    private int forgetfulChecks;
 
     /** Starts a check unless one is open. It stays open until a response arrives, however long that takes. */
-    void begin(long atRound, long lastSent, long match) {
+    void begin(long atRound, long lastSent) {
         if (round == 0) {
             round = atRound;
             sentIndex = lastSent;
-            matchIndex = match;
         }
     }
 
@@ -42,21 +36,5 @@ final class LossCheck {
     /** Returns the last entry that was sent before the check started. */
     long sentIndex() {
         return sentIndex;
-    }
-
-    /**
-     * Returns whether the follower has lost acknowledged entries and will not recover them.
-     *
-     * <p>A damaged log reports its loss, and requests the entries within two election timeouts. An older copy of a data
-     * folder does neither, because it does not know what it lacks.
-     */
-    boolean hasForgotten(long followerLastIndex, Timing timing) {
-        boolean lacksAcknowledged = followerLastIndex < matchIndex;
-        forgetfulChecks = lacksAcknowledged ? forgetfulChecks + 1 : 0;
-        if (forgetfulChecks * timing.heartbeatIntervalNanos() < 2 * timing.electionTimeoutMaxNanos()) {
-            return false;
-        }
-        forgetfulChecks = 0;
-        return true;
     }
 }

@@ -55,6 +55,9 @@ final class Peer {
     private boolean silent;
     /** True if entries for this follower are being read from the disk. */
     private boolean loading;
+    /** True from the installation of a snapshot until the follower has all committed entries. */
+    private boolean catchingUp;
+
     /** The entry that removed this node from the membership; 0 for a member. */
     private long removedAtIndex;
 
@@ -154,7 +157,23 @@ final class Peer {
     }
 
     boolean needsSnapshot() {
-        return source.isNeeded(nextIndex, snapshot.rejectedIndex());
+        return needsSnapshotFor(nextIndex);
+    }
+
+    /** After a snapshot, entries follow even if another snapshot is smaller. Otherwise snapshots could never end. */
+    private boolean needsSnapshotFor(long index) {
+        return source.isNeeded(index, catchingUp ? Long.MAX_VALUE : snapshot.rejectedIndex());
+    }
+
+    /**
+     * Returns the index after which a follower needs the log to catch up from a snapshot; {@code Long.MAX_VALUE} for
+     * any other follower.
+     */
+    long continuesAfter() {
+        if (state == State.SNAPSHOT) {
+            return snapshot.receivedIndex();
+        }
+        return catchingUp ? matchIndex : Long.MAX_VALUE;
     }
 
     // Responses
@@ -175,9 +194,10 @@ final class Peer {
         // A late response can cover more than the entries that were sent again since.
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         inflights.acknowledge(index);
+        catchingUp &= matchIndex < source.log().commitIndex();
         if (state == State.PROBE && index >= nextIndex - 1) {
             replicate();
-        } else if (state == State.SNAPSHOT && !source.isNeeded(matchIndex + 1, snapshot.rejectedIndex())) {
+        } else if (state == State.SNAPSHOT && !needsSnapshotFor(matchIndex + 1)) {
             // It does not matter which snapshot or entry has brought the follower this far.
             nextIndex = matchIndex + 1;
             replicate();
@@ -189,19 +209,22 @@ final class Peer {
     void onInstalled(SnapshotResponse response) {
         if (snapshot.isAnsweredBy(response)) {
             snapshot.stop();
+            catchingUp = true;
         }
         onMatch(response.snapshotIndex());
     }
 
     private void onMismatch(AppendResponse response) {
         long rejected = response.matchIndex();
-        if (response.lost() && rejected <= matchIndex) {
+        // A member whose folder is an older copy does not know what it has lost, but it rejects the current probe.
+        boolean answersProbe = state == State.PROBE && rejected == nextIndex - 1;
+        if ((response.lost() || answersProbe) && rejected > 0 && rejected <= matchIndex) {
             onLostEntries(response);
             return;
         }
         boolean late = rejected <= matchIndex
                 || state == State.SNAPSHOT
-                || (state == State.PROBE ? rejected != nextIndex - 1 : rejected >= nextIndex);
+                || (state == State.PROBE ? !answersProbe : rejected >= nextIndex);
         if (!late) {
             long hint = source.log().lastIndexWithTermAtMost(response.conflictTerm(), response.conflictIndex());
             probeFrom(Math.min(hint + 1, rejected));
@@ -209,10 +232,10 @@ final class Peer {
     }
 
     /**
-     * Sends again the acknowledged entries that a damaged disk has lost.
+     * Sends again the acknowledged entries that the follower has lost.
      *
-     * <p>Entries that were committed with that acknowledgement stay committed, because the follower votes as if it
-     * still had them. If this response is late, the next one raises the match index again.
+     * <p>Entries that were committed with that acknowledgement stay committed, because a damaged follower votes as if
+     * it still had them. If this response is late, the next one raises the match index again.
      */
     private void onLostEntries(AppendResponse response) {
         long hint = source.log().lastIndexWithTermAtMost(response.conflictTerm(), response.conflictIndex());
@@ -223,7 +246,7 @@ final class Peer {
     }
 
     void beginLossCheck(long round) {
-        lossCheck.begin(round, nextIndex - 1, matchIndex);
+        lossCheck.begin(round, nextIndex - 1);
     }
 
     /** Handles a heartbeat response. Returns whether the follower has lost entries, which must be sent again. */
@@ -232,11 +255,7 @@ final class Peer {
         if (!lossCheck.end(response.round())) {
             return false;
         }
-        if (lossCheck.hasForgotten(last, source.config().timing())) {
-            matchIndex = Math.min(matchIndex, last);
-            probeFrom(matchIndex + 1);
-            return true;
-        }
+
         long sent = lossCheck.sentIndex();
         boolean lost = state == State.REPLICATE && last < sent && (matchIndex < sent || last < matchIndex);
         if (lost) {

@@ -102,6 +102,23 @@ public final class Replicator {
         return lowest;
     }
 
+    /**
+     * Returns the index after which followers need the log, because they receive a snapshot or catch up after one.
+     * Without these entries, they would need the next snapshot, and under steady writes never catch up.
+     *
+     * @param unheardForNanos the time since each node was heard
+     */
+    public long keptAfter(ToLongFunction<NodeId> unheardForNanos) {
+        long lowest = Long.MAX_VALUE;
+        for (Peer peer : peers.values()) {
+            long index = peer.continuesAfter();
+            if (index < lowest && source.mayKeepAfter(index, unheardForNanos.applyAsLong(peer.id()))) {
+                lowest = index;
+            }
+        }
+        return lowest;
+    }
+
     /** Returns whether all followers accept entries and know the commit index, so that a heartbeat has no news. */
     public boolean areAllUpToDate() {
         for (Peer peer : peers.values()) {
@@ -162,7 +179,15 @@ public final class Replicator {
         if (peer == null || response.matchIndex() > log.lastIndex() || response.matchIndex() < 0) {
             return false;
         }
+        long acknowledged = peer.matchIndex();
         boolean risen = peer.onAppendResponse(response);
+        if (peer.matchIndex() < acknowledged && !response.lost()) {
+            out.warn("member " + peer.id() + " has gone back: it had acknowledged entry " + acknowledged
+                    + ", but its log matches only up to entry " + peer.matchIndex()
+                    + ". Its data folder may be an older copy, or its disk loses synced writes. The leader sends the"
+                    + " entries again, but such a member can make the group lose committed entries. Check the disk,"
+                    + " or replace the member by a new one");
+        }
         sender.send(peer, nowNanos, out);
         return risen;
     }

@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import io.jangada.core.election.Grant;
 import io.jangada.core.election.VoteTally;
 import io.jangada.core.model.NodeId;
 
@@ -9,7 +8,6 @@ import io.jangada.core.model.NodeId;
  */
 abstract sealed class AbstractCandidate extends NonLeader permits PreCandidate, Candidate {
     private VoteTally tally = new VoteTally();
-    private boolean askedLearners;
 
     AbstractCandidate(Context context, Transitions transitions) {
         super(context, transitions);
@@ -20,33 +18,23 @@ abstract sealed class AbstractCandidate extends NonLeader permits PreCandidate, 
 
     final void resetVotes() {
         tally = new VoteTally();
-        askedLearners = false;
     }
 
-    /** Requests the votes of all other voters, or of all members without a vote. */
-    final void requestVotes(boolean ofVoters) {
-        for (NodeId node : context.damage.knownMembers()) {
-            if (context.membership().isVoter(node) == ofVoters && !node.equals(context.self())) {
+    /** Requests the votes of all other voters. */
+    final void requestVotes() {
+        for (NodeId node : context.others()) {
+            if (context.membership().isVoter(node)) {
                 requestVote(node);
             }
         }
     }
 
-    /** Counts a vote and returns whether the election is won. After the first doubtful vote, all members must vote. */
-    final boolean wins(NodeId voter, Grant grant) {
-        if (grant == Grant.DOUBTFUL && !askedLearners) {
-            askedLearners = true;
-            requestVotes(false);
+    /** Counts an answer and returns whether the election is won. */
+    final boolean wins(NodeId voter, boolean granted) {
+        if (granted) {
+            tally.count(voter);
         }
-        tally.count(voter, grant);
-        return tally.isWon(context.membership(), context.damage.knownMembers());
-    }
-
-    static Grant grant(boolean granted, boolean doubtful) {
-        if (!granted) {
-            return Grant.NONE;
-        }
-        return doubtful ? Grant.DOUBTFUL : Grant.PLAIN;
+        return tally.isWon(context.membership());
     }
 
     @Override

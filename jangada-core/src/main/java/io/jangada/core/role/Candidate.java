@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import io.jangada.core.election.Grant;
 import io.jangada.core.election.VoteRules;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
@@ -32,7 +31,7 @@ final class Candidate extends AbstractCandidate {
 
     @Override
     void enter() {
-        requestVotes(true);
+        requestVotes();
     }
 
     @Override
@@ -62,12 +61,12 @@ final class Candidate extends AbstractCandidate {
 
     @Override
     public void onVoteResponse(VoteResponse message) {
-        count(message.from(), grant(message.granted(), message.doubtful()));
+        count(message.from(), message.granted());
     }
 
-    private void count(NodeId voter, Grant grant) {
-        if (wins(voter, grant)) {
-            transitions.toLeader();
+    private void count(NodeId voter, boolean granted) {
+        if (wins(voter, granted)) {
+            transitions.toLeader(onRequest);
         }
     }
 }

@@ -12,7 +12,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.Invariants;
-import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
@@ -65,6 +64,7 @@ final class Context {
                 MembershipLog.base(recovered.snapshot(), config.membership()),
                 log.startBase() == null ? usable.log().memberships() : List.of());
         this.damage = new LogDamage(config, recovered, log, writes, memberships);
+        damage.removeUnfinishedWrite();
         this.repair = new LogRepair(config, log, damage, nowNanos);
         this.hardState = recovered.log().hardState();
         if (log.lastTerm() > hardState.term()) {
@@ -193,12 +193,15 @@ final class Context {
     void persisted(long sequence) {
         if (writes.persisted(sequence)) {
             damage.clearIfRegained();
+            if (damage.removeUnfinishedWrite()) {
+                membershipChanged();
+            }
         }
     }
 
     /** Records a snapshot that this node has taken of its own state. */
     void snapshotTaken(SnapshotMeta snapshot, long largeBefore) {
-        LogCompaction.snapshotTaken(snapshot, largeBefore, config.snapshots(), log, writes);
+        LogCompaction.snapshotTaken(snapshot, largeBefore, config.snapshots(), log);
         memberships.compactTo(log.snapshotIndex());
     }
 
@@ -257,14 +260,12 @@ final class Context {
         out().membership(latest);
         if (PeerIncarnations.differs(
                 latest.membership(), self(), config.options().incarnation())) {
-            stopped = true;
-            out().stop("Cannot run node " + self()
+            stop("Cannot run node " + self()
                     + " with this data folder: the group knows another incarnation of the node,"
                     + " so the disk was wiped or exchanged. Votes and entries that the node had acknowledged are lost."
                     + " Remove the member from the group, then add a new one with an empty folder");
         } else if (isOfWrongKind()) {
-            stopped = true;
-            out().stop(wrongKind());
+            stop(wrongKind());
         }
     }
 
@@ -281,6 +282,12 @@ final class Context {
                         : " with a state machine: the membership has it as a witness. Start it with new Witness<>()");
     }
 
+    /** Stops this node. The reason tells the user what to do. */
+    void stop(String reason) {
+        stopped = true;
+        out().stop(reason);
+    }
+
     /** Returns whether this node must not take part in the group, because its data folder is not the right one. */
     boolean isStopped() {
         return stopped;
@@ -289,13 +296,10 @@ final class Context {
     // Elections
 
     /**
-     * Returns whether this node may start an election now.
-     *
-     * @param onRequest whether the leader has requested it. Then the priority does not matter
+     * Returns whether this node may start an election now. Its priority does not matter: it may have the longest log.
      */
-    boolean mayStartElection(boolean onRequest) {
-        boolean mayLead = onRequest || membership().infoOf(self()).priority() != MemberInfo.NEVER_LEADS;
-        return (membership().isVoter(self()) || isNeededAsCandidate()) && mayLead && !disk.hangs(now());
+    boolean mayStartElection() {
+        return (membership().isVoter(self()) || isNeededAsCandidate()) && !disk.hangs(now());
     }
 
     /**
@@ -308,17 +312,22 @@ final class Context {
                 && memberships.previous().isVoter(self());
     }
 
-    /** Draws an election timeout. It is longer if another voter has a higher priority, so that that one comes first. */
+    /**
+     * Draws an election timeout. It is longer if another voter has a higher priority, so that that one comes first. A
+     * member that should not lead also comes after the voters that wait for this reason.
+     */
     long electionTimeoutNanos() {
         Membership current = membership();
         int own = current.infoOf(self()).priority();
-        long timeout = timer.electionTimeoutNanos();
+        int lowestAbove = Integer.MAX_VALUE;
+        int highest = own;
         for (NodeId voter : current.voters()) {
-            if (current.infoOf(voter).priority() > own) {
-                return timeout + config.timing().electionTimeoutMinNanos();
-            }
+            int priority = current.infoOf(voter).priority();
+            lowestAbove = priority > own ? Math.min(lowestAbove, priority) : lowestAbove;
+            highest = Math.max(highest, priority);
         }
-        return timeout;
+        int turns = highest == own ? 0 : own < 0 && lowestAbove < highest ? 2 : 1;
+        return timer.electionTimeoutNanos() + turns * config.timing().electionTimeoutMinNanos();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import io.jangada.core.election.Grant;
 import io.jangada.core.log.AppendCheck;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
@@ -22,6 +21,7 @@ import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
+import io.jangada.core.snapshot.SnapshotReceiver;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;
@@ -33,11 +33,13 @@ import java.util.function.Predicate;
  * timeout, it becomes a pre-candidate (§5.2).
  */
 final class Follower extends NonLeader {
+    private final HistoryCheck history;
     private NodeId leader;
     private long leaderHeardAtNanos;
 
     Follower(Context context, Transitions transitions, NodeId leader, long electionDeadlineNanos) {
         super(context, transitions);
+        this.history = new HistoryCheck(context);
         this.leader = leader;
         this.electionDeadlineNanos = electionDeadlineNanos;
         this.leaderHeardAtNanos = context.now();
@@ -84,7 +86,7 @@ final class Follower extends NonLeader {
         if (context.now() - electionDeadlineNanos < 0) {
             return;
         }
-        if (context.mayStartElection(false)) {
+        if (context.mayStartElection()) {
             transitions.toPreCandidate();
         } else {
             leader = NodeId.NONE;
@@ -96,20 +98,19 @@ final class Follower extends NonLeader {
 
     @Override
     public void onVoteRequest(VoteRequest message) {
-        Grant grant = grantFor(message);
-        if (grant.isGiven()) {
+        boolean granted = grants(message);
+        if (granted) {
             context.vote(message.from());
             // Only a given vote delays this node's own election (§5.2).
             electionDeadlineNanos = context.now() + context.electionTimeoutNanos();
         }
-        context.sendAfterTerm(new VoteResponse(
-                context.self(), message.from(), context.term(), grant.isGiven(), grant == Grant.DOUBTFUL));
+        context.sendAfterTerm(new VoteResponse(context.self(), message.from(), context.term(), granted));
     }
 
     @Override
     public void onTimeoutNow(TimeoutNow message) {
         // Only the leader of this term may transfer leadership (thesis §3.10).
-        if (message.from().equals(leader) && context.mayStartElection(true)) {
+        if (message.from().equals(leader) && context.mayStartElection()) {
             transitions.toCandidate(true);
         }
     }
@@ -120,11 +121,13 @@ final class Follower extends NonLeader {
     public void onAppendRequest(AppendRequest message) {
         heardFromLeader(message.from());
         AppendCheck check = AppendCheck.of(context.log, message);
-        if (context.disk.space().ignores(check, context.now())) {
+        if (check.verdict() == AppendCheck.Verdict.MALFORMED
+                || !history.passes(message)
+                || context.disk.space().ignores(check, context.now())) {
             return;
         }
         switch (check.verdict()) {
-            case MALFORMED -> {}
+            case MALFORMED, CONFLICT_WITH_COMMITTED -> {}
             case MISMATCH -> rejectUnlessRepairing(message);
             case FITS -> accept(message, check);
             case CONFLICT -> {
@@ -167,7 +170,7 @@ final class Follower extends NonLeader {
     @Override
     public void onHeartbeatRequest(HeartbeatRequest message) {
         heardFromLeader(message.from());
-        commitAcknowledged(message.commitIndex());
+        commitAnnounced(message.commitIndex());
         context.sendAfterTerm(new HeartbeatResponse(
                 context.self(), message.from(), context.term(), message.round(), context.log.lastIndex()));
     }
@@ -175,24 +178,30 @@ final class Follower extends NonLeader {
     @Override
     public void onCommitNotice(CommitNotice message) {
         heardFromLeader(message.from());
-        commitAcknowledged(message.commitIndex());
+        commitAnnounced(message.commitIndex());
     }
 
     /**
-     * Commits entries that this node has acknowledged to the leader. A correct leader names no others, unless a damaged
-     * disk has lost some of them: then those that are left are committed.
+     * Commits up to an index that arrived without a term. Only an entry of the leader's term proves that this log
+     * equals the leader's (§5.3). Earlier acknowledgements do not: a repair may have replaced those entries since.
      */
-    private void commitAcknowledged(long commitIndex) {
-        long durable = context.log.persistedIndex();
-        if (commitIndex <= durable || context.damage.lacksAcknowledged()) {
-            context.log.commitTo(Math.min(commitIndex, durable));
+    private void commitAnnounced(long commitIndex) {
+        if (context.log.lastTerm() == context.term()) {
+            context.log.commitTo(Math.min(commitIndex, context.log.persistedIndex()));
         }
     }
 
     @Override
     public void onSnapshotRequest(SnapshotRequest message) {
         heardFromLeader(message.from());
-        context.snapshotReceiver.onRequest(message, context.out());
+        if (SnapshotReceiver.isWellFormed(message) && history.passes(message)) {
+            context.snapshotReceiver.onRequest(message, context.out());
+        }
+    }
+
+    @Override
+    public void onLoaded(Event.Loaded event) {
+        history.onLoaded(event);
     }
 
     // Client requests, which the leader answers
@@ -242,10 +251,10 @@ final class Follower extends NonLeader {
 
     @Override
     public void onReadIndexResponse(ReadIndexResponse message) {
-        if (message.confirmed()) {
-            context.out().readReady(message.requestId(), message.readIndex());
-        } else {
+        if (!message.confirmed()) {
             context.out().refuse(message.requestId(), Refusal.NOT_LEADER, NodeId.NONE);
+        } else if (history.passes(message)) {
+            context.out().readReady(message.requestId(), message.readIndex());
         }
     }
 

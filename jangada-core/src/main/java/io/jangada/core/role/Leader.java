@@ -17,6 +17,7 @@ import io.jangada.core.model.RoleName;
 import io.jangada.core.read.HeartbeatRounds;
 import io.jangada.core.replication.CommitRule;
 import io.jangada.core.replication.Replicator;
+import io.jangada.core.snapshot.LogCompaction;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.TransferOutcome;
 import java.util.List;
@@ -42,7 +43,7 @@ final class Leader extends Role {
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
 
-    Leader(Context context, Transitions transitions) {
+    Leader(Context context, Transitions transitions, boolean onRequest) {
         super(context, transitions);
         this.intervalNanos = context.config.timing().heartbeatIntervalNanos();
         this.replicator = new Replicator(context.config, context.log, context.term(), context.membership());
@@ -50,8 +51,8 @@ final class Leader extends Role {
         this.reads = new LeaderReads(context);
         this.lease = new LeaderLease(context, rounds);
         this.proposals = new LeaderProposals(context, replicator, rounds);
-        this.restore = new LeaderRestore(context, replicator, proposals);
-        this.transfer = new LeadershipTransfer(context, replicator, rounds);
+this.restore = new LeaderRestore(context, replicator, proposals);
+this.transfer = new LeadershipTransfer(context, replicator, rounds, onRequest);
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
         this.idle = new IdleCheck(context, rounds);
@@ -100,10 +101,7 @@ final class Leader extends Role {
         // Earlier entries can be committed only together with one of this term (§5.4.2), and so can reads start (§8).
         proposals.append(Entry.noOp(context.log.lastIndex() + 1, context.term()));
         changes.identifyGroup();
-        if (context.log.isOfWitness()) {
-            // A witness leads only to pass its log to a full member, which could not be elected without it.
-            transfer.leave();
-        }
+        transfer.leaveIfUnwanted();
         // The entry announces the leader, so the first heartbeat can wait.
         heartbeatDeadlineNanos = context.now() + intervalNanos;
         maintenanceDeadlineNanos = heartbeatDeadlineNanos;
@@ -116,6 +114,7 @@ final class Leader extends Role {
         context.followerLease.renew(context.now());
         transfer.leadershipEnded();
         reads.abandon();
+        LogCompaction.compact(context.log, context.writes, Long.MAX_VALUE);
     }
 
     @Override
@@ -174,6 +173,15 @@ final class Leader extends Role {
         changes.onHeartbeat(acceptsWork() && !proposals.isReserved());
         transfer.onHeartbeat(changes.isOpen() || proposals.isReserved());
         witnesses.onHeartbeat();
+        LogCompaction.compact(context.log, context.writes, keptAfter());
+    }
+
+    /** The entries for followers that catch up stay only while the disk has space for them. */
+    @Override
+    long keptAfter() {
+        return context.disk.space().isAmple()
+                ? replicator.keptAfter(node -> rounds.unheardForNanos(node, context.now()))
+                : Long.MAX_VALUE;
     }
 
     private void sendHeartbeats() {
@@ -350,7 +358,7 @@ final class Leader extends Role {
      * transfers its leadership, so that no election timeout is necessary (thesis §4.2.2).
      */
     private void leaveIfRemoved() {
-        if (!transfer.isLeaving() && !changes.isOpen() && !context.membership().isVoter(context.self())) {
+        if (!transfer.mustLeave() && !changes.isOpen() && !context.membership().isVoter(context.self())) {
             sendHeartbeats();
             transfer.leave();
         }

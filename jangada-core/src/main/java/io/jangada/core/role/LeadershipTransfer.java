@@ -19,10 +19,22 @@ final class LeadershipTransfer {
     /** The request id of a transfer that no client has requested. */
     private static final long NO_REQUEST = 0;
 
+    /** Whether and how urgently a leader transfers its leadership without a request. */
+    private enum Leaving {
+        NO,
+        /** The leader should not lead, but does if no other voter takes over. */
+        IF_POSSIBLE,
+        /** The leader cannot lead: it is a witness or has been removed from the voters. */
+        IN_ANY_CASE
+    }
+
     private final Context context;
     private final Replicator replicator;
     private final HeartbeatRounds rounds;
     private final long startNanos;
+    /** True if the previous leader has transferred its leadership to this node. */
+    private final boolean electedOnRequest;
+
     private long requestId;
     private NodeId target = NodeId.NONE;
     private long deadlineNanos;
@@ -34,12 +46,12 @@ final class LeadershipTransfer {
     private boolean sentInTerm;
 
     private long leaseUsedUntilNanos;
-    /** True if this leader is a witness or has been removed from the voters. */
-    private boolean leaving;
+    private Leaving leaving = Leaving.NO;
 
     private long leaveDeadlineNanos;
 
-    LeadershipTransfer(Context context, Replicator replicator, HeartbeatRounds rounds) {
+    LeadershipTransfer(Context context, Replicator replicator, HeartbeatRounds rounds, boolean electedOnRequest) {
+        this.electedOnRequest = electedOnRequest;
         this.context = context;
         this.replicator = replicator;
         this.rounds = rounds;
@@ -98,30 +110,48 @@ final class LeadershipTransfer {
 
     /** Returns whether this leader must not accept new work. */
     boolean blocksWork() {
-        return isOpen() || leaving;
+        return isOpen() || leaving != Leaving.NO;
     }
 
-    /** Transfers leadership to any voter, because this node is a witness or has been removed from the voters. */
+    /**
+     * Starts to leave after the election of a witness or of a member that never leads. Such a node is elected only to
+     * pass its log to a voter that could not win without it.
+     */
+    void leaveIfUnwanted() {
+        if (context.log.isOfWitness()) {
+            leave();
+        } else if (priorityOf(context.self()) == MemberInfo.NEVER_LEADS
+                && !electedOnRequest
+                && context.membership().voters().stream().anyMatch(voter -> priorityOf(voter) >= 0)) {
+            leave(Leaving.IF_POSSIBLE);
+        }
+    }
+
+    /** Transfers leadership to any full voter, because this node cannot lead. */
     void leave() {
-        leaving = true;
+        leave(Leaving.IN_ANY_CASE);
+    }
+
+    private void leave(Leaving how) {
+        leaving = how;
         leaveDeadlineNanos = context.now() + context.config.timing().electionTimeoutMaxNanos();
         begin(NodeId.NONE);
     }
 
-    /** Gives a witness more time, because a follower is catching up. */
+    /** Gives a leader that was elected to pass on its log more time, because a follower is catching up. */
     void followerAdvanced() {
-        if (context.log.isOfWitness()) {
+        if (context.log.isOfWitness() || leaving == Leaving.IF_POSSIBLE) {
             leaveDeadlineNanos = context.now() + context.config.timing().electionTimeoutMaxNanos();
         }
     }
 
-    boolean isLeaving() {
-        return leaving;
+    boolean mustLeave() {
+        return leaving == Leaving.IN_ANY_CASE;
     }
 
     /** Returns whether a leaving leader must step down, because no voter has taken over in time. */
     boolean mustStepDown() {
-        return leaving && context.now() - leaveDeadlineNanos >= 0;
+        return mustLeave() && context.now() - leaveDeadlineNanos >= 0;
     }
 
     /** Starts a transfer that this leader needs. Has no effect if that is not possible now. */
@@ -129,12 +159,19 @@ final class LeadershipTransfer {
         begin(NO_REQUEST, wanted, context.config.timing().electionTimeoutMaxNanos());
     }
 
-    /** Returns the live voter with the longest log, and of several the one with the highest priority. */
+    /**
+     * Returns the live voter with the longest log, and of several the one with the highest priority. A member that
+     * never leads is only the last choice of a leader that cannot stay.
+     */
     private NodeId best() {
+        NodeId best = best(0);
+        return best.isNone() && mustLeave() ? best(MemberInfo.NEVER_LEADS) : best;
+    }
+
+    private NodeId best(int lowestPriority) {
         NodeId best = NodeId.NONE;
         for (NodeId voter : context.membership().voters()) {
-            boolean possible =
-                    !voter.equals(context.self()) && priorityOf(voter) > MemberInfo.NEVER_LEADS && isLive(voter);
+            boolean possible = !voter.equals(context.self()) && priorityOf(voter) >= lowestPriority && isLive(voter);
             if (possible && (best.isNone() || isBetter(voter, best))) {
                 best = voter;
             }
@@ -189,7 +226,14 @@ final class LeadershipTransfer {
      * a transfer if this leader needs one.
      */
     void onHeartbeat(boolean isChangeOpen) {
-        if (isOpen() && context.now() - deadlineNanos >= 0) {
+        if (leaving == Leaving.IF_POSSIBLE && context.now() - leaveDeadlineNanos >= 0) {
+            // The majority has no other possible leader, and the group must not stop for that.
+            leaving = Leaving.NO;
+        }
+        if (isOpen() && requestId == NO_REQUEST && leaving != Leaving.NO && !sentInTransfer) {
+            // Another voter may be further ahead by now, or the only one that can catch up.
+            target = NodeId.NONE;
+        } else if (isOpen() && context.now() - deadlineNanos >= 0) {
             end(TransferOutcome.TIMED_OUT);
         } else {
             sentSinceHeartbeat = false;
@@ -198,8 +242,8 @@ final class LeadershipTransfer {
         if (isOpen()) {
             return;
         }
-        NodeId preferred = leaving || isChangeOpen ? NodeId.NONE : preferredLeader();
-        if (leaving || !preferred.isNone()) {
+        NodeId preferred = leaving != Leaving.NO || isChangeOpen ? NodeId.NONE : preferredLeader();
+        if (leaving != Leaving.NO || !preferred.isNone()) {
             begin(preferred);
         }
     }

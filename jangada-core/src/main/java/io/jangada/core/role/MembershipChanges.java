@@ -143,17 +143,21 @@ final class MembershipChanges {
     }
 
     private boolean staysAvailable(Membership next) {
-        return hasLiveMajority(next) && !promotesWitnessEarly(next);
+        return hasLiveMajority(next) && !reliesOnSkippedEntries(next);
     }
 
     /**
-     * Returns whether a new witness and the voters that lag would be a majority. The witness may have skipped entries
-     * with a snapshot of this or an earlier leader, so that majority would have no copy of them.
+     * Returns whether a witness and the voters that lag would be a majority without a copy of some committed entries.
+     * The witness may have removed the entries that a snapshot of this or an earlier leader covers. If it lags, it may
+     * still skip all committed entries.
      */
-    private boolean promotesWitnessEarly(Membership next) {
-        long skipped = Math.max(context.log.snapshotIndex(), startIndex);
+    private boolean reliesOnSkippedEntries(Membership next) {
+        long committed = context.log.commitIndex();
         for (NodeId voter : next.voters()) {
-            if (next.infoOf(voter).isWitness() && !context.membership().isVoter(voter)) {
+            if (next.infoOf(voter).isWitness()) {
+                long skipped = replicator.matchIndex(voter) < committed
+                        ? committed
+                        : Math.max(context.log.snapshotIndex(), startIndex);
                 return Quorum.isMajority(
                         next.leaveJoint(), node -> node.equals(voter) || replicator.matchIndex(node) < skipped);
             }

@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import io.jangada.core.election.Grant;
 import io.jangada.core.election.VoteRules;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
@@ -31,12 +30,12 @@ abstract sealed class NonLeader extends Role permits Follower, AbstractCandidate
         return electionDeadlineNanos;
     }
 
-    /** Returns this node's vote. There is none if its disk hangs, or if a lease binds it to a leader. */
-    final Grant grantFor(VoteRequest request) {
+    /** Returns whether this node gives its vote. It gives none if its disk hangs, or a lease binds it to a leader. */
+    final boolean grants(VoteRequest request) {
         boolean bound = !request.transfer() && context.followerLease.isActive(context.now());
-        return bound || context.disk.hangs(context.now())
-                ? Grant.NONE
-                : VoteRules.vote(context.hardState(), context.log, context.damage, request);
+        return !bound
+                && !context.disk.hangs(context.now())
+                && VoteRules.vote(context.hardState(), context.log, context.damage, request);
     }
 
     @Override
@@ -120,7 +119,7 @@ abstract sealed class NonLeader extends Role permits Follower, AbstractCandidate
     }
 
     @Override
-    public final void onLoaded(Event.Loaded event) {}
+    public void onLoaded(Event.Loaded event) {}
 
     @Override
     public final void onChunkRead(Event.ChunkRead event) {}

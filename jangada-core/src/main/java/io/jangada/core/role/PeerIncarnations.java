@@ -43,11 +43,20 @@ final class PeerIncarnations {
             addsFirst &= !info.isWitness();
         }
         for (NodeId peer : peers) {
-            if (!readWitnesses.getOrDefault(peer, readWitnesses.isEmpty())) {
+            // A group gets its identity only when all members can read it, and those versions also read witnesses.
+            boolean withoutConnection = readWitnesses.isEmpty() || current.identity() != 0 || removes(change, peer);
+            if (!readWitnesses.getOrDefault(peer, withoutConnection)) {
                 return addsFirst;
             }
         }
         return false;
+    }
+
+    private static boolean removes(MembershipChange change, NodeId node) {
+        return change.steps().stream()
+                .anyMatch(step -> step.equals(new MembershipStep.Remove(node))
+                        || (step instanceof MembershipStep.Replace replace
+                                && replace.leaving().equals(node)));
     }
 
     private static boolean addsWitness(MembershipStep step) {

@@ -38,7 +38,7 @@ final class PreCandidate extends AbstractCandidate {
     @Override
     void enter() {
         resetVotes();
-        requestVotes(true);
+        requestVotes();
         withdrawn = false;
         long patience = context.timer.preVoteRetryNanos() << unanswered;
         electionDeadlineNanos =
@@ -58,7 +58,7 @@ final class PreCandidate extends AbstractCandidate {
 
     @Override
     public void onTick(Event.Tick event) {
-        if (!context.mayStartElection(false)) {
+        if (!context.mayStartElection()) {
             transitions.toFollower(NodeId.NONE);
         } else if (context.now() - electionDeadlineNanos >= 0) {
             first = false;
@@ -80,7 +80,7 @@ final class PreCandidate extends AbstractCandidate {
     public void onPreVoteResponse(PreVoteResponse message) {
         unanswered = 0;
         boolean counts = message.term() == context.term() + 1 && !withdrawn;
-        if (counts && wins(message.from(), grant(message.granted(), message.doubtful()))) {
+        if (counts && wins(message.from(), message.granted())) {
             transitions.toCandidate(false);
         }
     }
@@ -117,7 +117,7 @@ final class PreCandidate extends AbstractCandidate {
 
     @Override
     public void onVoteRequest(VoteRequest message) {
-        if (grantFor(message).isGiven()) {
+        if (grants(message)) {
             transitions.toFollower(NodeId.NONE);
             transitions.role().onVoteRequest(message);
         } else {

@@ -39,8 +39,10 @@ final class Rejections {
         long term = context.term();
         if (message instanceof VoteRequest) {
             context.sendAfterTerm(new VoteResponse(self, sender, term, false));
-        } else if (message instanceof AppendRequest request) {
-            context.sendAfterTerm(AppendResponse.refused(self, sender, term, request.prevLogIndex(), 0, 0));
+        } else if (message instanceof AppendRequest) {
+            // Without an index: if the sender now leads the current term, this must not look like a mismatch of the
+            // logs.
+            context.sendAfterTerm(AppendResponse.refused(self, sender, term, 0, 0, 0));
         } else if (message instanceof HeartbeatRequest) {
             // Without a round number: if the sender now leads the current term, its rounds have new numbers.
             context.sendAfterTerm(new HeartbeatResponse(self, sender, term, NO_ROUND, context.log.lastIndex()));

@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import io.jangada.core.election.Grant;
 import io.jangada.core.election.VoteRules;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ChangeResponse;
@@ -17,6 +16,7 @@ import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
+import io.jangada.core.snapshot.LogCompaction;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.EventHandler;
 import java.util.function.Predicate;
@@ -76,6 +76,12 @@ abstract sealed class Role implements EventHandler, MessageHandler permits NonLe
     @Override
     public final void onSnapshotTaken(Event.SnapshotTaken event) {
         context.snapshotTaken(event.snapshot(), event.largeBefore());
+        LogCompaction.compact(context.log, context.writes, keptAfter());
+    }
+
+    /** Returns the index after which entries must stay in the log, although a snapshot covers them. */
+    long keptAfter() {
+        return Long.MAX_VALUE;
     }
 
     @Override
@@ -95,14 +101,9 @@ abstract sealed class Role implements EventHandler, MessageHandler permits NonLe
     public void onPreVoteRequest(PreVoteRequest message) {
         boolean bound =
                 leaderIsLive() || context.disk.hangs(context.now()) || context.followerLease.isActive(context.now());
-        Grant grant = VoteRules.preVote(context.hardState(), context.log, context.damage, message, bound);
-        context.sendAfterTerm(new PreVoteResponse(
-                context.self(),
-                message.from(),
-                message.term(),
-                context.term(),
-                grant.isGiven(),
-                grant == Grant.DOUBTFUL));
+        boolean granted = VoteRules.preVote(context.hardState(), context.log, context.damage, message, bound);
+        context.sendAfterTerm(
+                new PreVoteResponse(context.self(), message.from(), message.term(), context.term(), granted));
     }
 
     // Messages of a leader. Only followers expect them: TermGate makes a candidate a follower first, and a term has no

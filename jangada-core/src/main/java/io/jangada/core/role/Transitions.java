@@ -70,9 +70,10 @@ final class Transitions {
         become(new Candidate(context, this, onRequest));
     }
 
-    void toLeader() {
+    /** @param onRequest whether the previous leader has transferred its leadership to this node */
+    void toLeader(boolean onRequest) {
         role.leave();
-        become(new Leader(context, this));
+        become(new Leader(context, this, onRequest));
     }
 
     private long electionDeadline() {

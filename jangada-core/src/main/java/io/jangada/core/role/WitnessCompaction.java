@@ -7,12 +7,14 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.replication.Replicator;
+import io.jangada.core.snapshot.CompactionPermit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Lets witnesses compact their logs, by offering them the newest snapshot of this leader.
+ * Lets witnesses compact their logs, by offering them a {@link CompactionPermit} for the newest snapshot of this
+ * leader.
  *
  * <p>A witness can pass an entry on only while it is in its log. So the offer waits until all full voters have the
  * entries: otherwise this leader could have the only copy of a committed command.
@@ -43,7 +45,9 @@ final class WitnessCompaction {
         context.membership().info().forEach((node, info) -> {
             if (info.isWitness() && mayCompact(node, snapshot.index())) {
                 nextOfferNanos = context.now() + context.config.timing().electionTimeoutMinNanos();
-                context.out().send(new SnapshotRequest(context.self(), node, context.term(), snapshot, 0, NO_BYTES));
+                context.out()
+                        .send(new SnapshotRequest(
+                                context.self(), node, context.term(), CompactionPermit.upTo(snapshot), 0, NO_BYTES));
             }
         });
     }
@@ -75,7 +79,8 @@ final class WitnessCompaction {
     }
 
     void onResponse(SnapshotResponse response) {
-        if (response.outcome() == SnapshotOutcome.INSTALLED || response.outcome() == SnapshotOutcome.NOT_NEEDED) {
+        // The response to a plain offer can be NOT_NEEDED although the witness keeps the entries.
+        if (response.outcome() == SnapshotOutcome.INSTALLED || CompactionPermit.isConfirmedBy(response)) {
             confirmed.merge(response.from(), response.snapshotIndex(), Math::max);
         }
     }

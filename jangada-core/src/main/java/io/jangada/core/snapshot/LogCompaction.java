@@ -15,15 +15,14 @@ public final class LogCompaction {
     private LogCompaction() {}
 
     /**
-     * Compacts the log after this node has taken a snapshot.
+     * Records a snapshot that this node has taken, and which entries {@link #compact} may remove.
      *
      * <p>A snapshot that is older than the current one has no effect: a newer one may have been installed meanwhile. A
      * snapshot of the same index replaces one that is no longer readable.
      *
      * @param largeBefore an index up to which no entries stay, because the later ones are large enough; 0 for none
      */
-    public static void snapshotTaken(
-            SnapshotMeta snapshot, long largeBefore, SnapshotLimits limits, RaftLog log, WriteStream writes) {
+    public static void snapshotTaken(SnapshotMeta snapshot, long largeBefore, SnapshotLimits limits, RaftLog log) {
         if (snapshot.index() < log.snapshotIndex() || snapshot.equals(log.snapshot())) {
             return;
         }
@@ -33,7 +32,12 @@ public final class LogCompaction {
                             + log.applicableIndex());
         }
         log.remember(snapshot);
-        writes.compactTo(
+        log.setCompactableIndex(
                 Math.max(snapshot.index() - limits.trailingEntries(), Math.min(largeBefore, snapshot.index())));
+    }
+
+    /** Removes the entries that the newest snapshot has made unnecessary, except those after {@code keptAfter}. */
+    public static void compact(RaftLog log, WriteStream writes, long keptAfter) {
+        writes.compactTo(Math.min(log.compactableIndex(), keptAfter));
     }
 }

@@ -36,15 +36,10 @@ public final class SnapshotReceiver {
         this.installer = installer;
     }
 
-    /** Handles a chunk from the leader of the current term. */
+    /** Handles a well-formed chunk from the leader of the current term, which contradicts no committed entry. */
     public void onRequest(SnapshotRequest request, Effects out) {
         SnapshotMeta snapshot = request.snapshot();
-        if (!wellFormed(request)) {
-            return;
-        }
-        if (contradictsCommitted(snapshot)) {
-            respond(request, SnapshotOutcome.REJECTED, 0, writes.hardStateSequence(), out);
-        } else if (log.matches(snapshot.index(), snapshot.term()) && !compactsWitness(snapshot)) {
+        if (log.matches(snapshot.index(), snapshot.term()) && !compactsWitness(snapshot)) {
             // The log already has all its entries. They are committed, because a snapshot covers them.
             log.commitTo(snapshot.index());
             respond(request, SnapshotOutcome.NOT_NEEDED, 0, writes.hardStateSequence(), out);
@@ -54,12 +49,16 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** A witness takes no snapshots, so it needs one of the leader to compact entries that it has. */
+    /**
+     * Returns whether a witness may remove entries that it has. A plain offer does not allow that: it may be late, and
+     * a full voter may still need the entries.
+     */
     private boolean compactsWitness(SnapshotMeta snapshot) {
-        return log.isOfWitness() && snapshot.index() > log.snapshotIndex();
+        return log.isOfWitness() && CompactionPermit.is(snapshot) && snapshot.index() > log.snapshotIndex();
     }
 
-    private static boolean wellFormed(SnapshotRequest request) {
+    /** Returns whether a correct leader can have sent this chunk. */
+    public static boolean isWellFormed(SnapshotRequest request) {
         SnapshotMeta snapshot = request.snapshot();
         return snapshot.term() <= request.term()
                 && request.offset() >= 0
@@ -69,7 +68,7 @@ public final class SnapshotReceiver {
     /**
      * Returns whether the snapshot cannot be of this group: committed entries are equal everywhere, terms never fall.
      */
-    private boolean contradictsCommitted(SnapshotMeta snapshot) {
+    public boolean contradictsCommitted(SnapshotMeta snapshot) {
         return snapshot.index() <= log.commitIndex()
                 ? !log.matches(snapshot.index(), snapshot.term())
                 : snapshot.term() < log.termAt(log.commitIndex());

@@ -41,6 +41,8 @@ public final class SnapshotSender {
     private long sentAtNanos;
     private long resumeAtNanos;
     private long rejectedIndex;
+    /** True if the follower has answered in the open transfer. */
+    private boolean answered;
 
     public SnapshotSender(NodeId peer) {
         this.peer = peer;
@@ -49,6 +51,11 @@ public final class SnapshotSender {
     /** Returns the index of the latest snapshot that this follower has rejected; 0 if there is none. */
     public long rejectedIndex() {
         return rejectedIndex;
+    }
+
+    /** Returns the index of the snapshot that the follower is receiving; {@code Long.MAX_VALUE} if there is none. */
+    public long receivedIndex() {
+        return snapshot != null && answered && state != State.FAILED ? snapshot.index() : Long.MAX_VALUE;
     }
 
     /** Returns whether this response belongs to the open transfer. */
@@ -108,6 +115,7 @@ public final class SnapshotSender {
         SnapshotMeta current = snapshot;
         // A started transfer continues even if a newer snapshot exists, as long as entries can follow the old one.
         if (current == null || offset == 0 || !source.reachesLog(current)) {
+            answered &= source.newest().equals(current);
             current = source.newest();
             snapshot = current;
             offset = 0;
@@ -132,7 +140,11 @@ public final class SnapshotSender {
         // A response to a chunk must ask for a higher offset. A lower one is late, or the follower has lost bytes: then
         // it gets no answer, and the timeout leads to a new query.
         boolean timely = state == State.QUERYING || (state == State.SENT && wanted > offset);
-        if (timely && wanted >= 0 && wanted <= current.sizeBytes()) {
+        if (timely && !answered && !source.reachesLog(current)) {
+            // The log was compacted during the query.
+            query(source, nowNanos, out);
+        } else if (timely && wanted >= 0 && wanted <= current.sizeBytes()) {
+            answered = true;
             offset = wanted;
             state = State.PAUSING;
             proceed(source, nowNanos, out);

@@ -6,6 +6,13 @@ import io.jangada.core.model.SnapshotMeta;
 
 /** The snapshots of a leader, and the rule for when a follower gets one instead of entries (§7). */
 public final class SnapshotSource {
+    /** The number of election timeouts for which a silent follower keeps its entries, so that it can restart. */
+    private static final int SILENT_TIMEOUTS = 10;
+    /** The entries for a follower may weigh this much, plus {@link #KEPT_SNAPSHOTS} times the newest snapshot. */
+    private static final long KEPT_BYTES = 256L << 20;
+
+    private static final int KEPT_SNAPSHOTS = 4;
+
     private final RaftLog log;
     private final long term;
     private RaftConfig config;
@@ -39,20 +46,30 @@ public final class SnapshotSource {
      * weigh more, by their recent average, than the snapshot and a full window of appends together. So a follower that
      * lags by less than a window never has to restore its state.
      *
-     * @param rejectedIndex the snapshot that the follower has rejected, or 0. It is not offered again while the log
-     *     still has the entries
+     * @param excludedIndex the newest snapshot that is not offered while the log still has the entries, or 0
      */
-    public boolean isNeeded(long nextIndex, long rejectedIndex) {
+    public boolean isNeeded(long nextIndex, long excludedIndex) {
         if (nextIndex < log.firstIndex()) {
             return true;
         }
         SnapshotMeta newest = log.snapshot();
-        if (newest == null || log.isOfWitness() || newest.index() < nextIndex || newest.index() <= rejectedIndex) {
+        if (newest == null || log.isOfWitness() || newest.index() < nextIndex || newest.index() <= excludedIndex) {
             return false;
         }
         long average = log.averageWeight();
         long replaced = newest.index() - nextIndex + 1;
         return average > 0 && replaced > (newest.sizeBytes() + config.limits().maxInflightBytes()) / average;
+    }
+
+    /**
+     * Returns whether the log keeps the entries after this index for a follower that catches up. The limits keep a
+     * follower that has stopped, or is slower than the writes, from filling the disk.
+     */
+    public boolean mayKeepAfter(long index, long unheardForNanos) {
+        return index >= log.baseIndex()
+                && unheardForNanos < SILENT_TIMEOUTS * config.timing().electionTimeoutMaxNanos()
+                && (log.lastIndex() - index) * log.averageWeight()
+                        <= KEPT_BYTES + KEPT_SNAPSHOTS * newest().sizeBytes();
     }
 
     SnapshotMeta newest() {

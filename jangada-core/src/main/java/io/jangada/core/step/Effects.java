@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #appended()}, {@link #readReady()}, {@link #refused()}, {@link #changesRefused()} and
  *       {@link #transfersEnded()}: report the results to the clients.
  *   <li>{@link #membership()}: pass the new membership to the transport.
+ *   <li>{@link #warnings()}: write to the operator's log.
  *   <li>{@link #stop()}: stop this node.
  * </ol>
  *
@@ -42,12 +43,12 @@ public final class Effects {
      */
     public record Promise(Message message, long afterSequence) {}
 
-    /** A request to read entries from the log. */
-    sealed interface Reading permits Load, RepairRead {}
+    /** A request to read from the disk. */
+    sealed interface Reading permits Load, RepairRead, ReadChunk {}
 
     /**
-     * Requests entries for a follower, from {@code fromIndex} to {@code toIndex} inclusive: as many as fit into
-     * {@code maxBytes}, but at least one.
+     * Requests entries to send to a follower or to compare with a leader's, from {@code fromIndex} to {@code toIndex}
+     * inclusive: as many as fit into {@code maxBytes}, but at least one.
      */
     public record Load(NodeId peer, long term, long fromIndex, long toIndex, int maxBytes) implements Reading {}
 
@@ -79,7 +80,8 @@ public final class Effects {
     }
 
     /** Requests a piece of a snapshot for a follower, from {@code offset} and at most {@code maxBytes} long. */
-    public record ReadChunk(NodeId peer, long term, SnapshotMeta snapshot, long offset, int maxBytes) {}
+    public record ReadChunk(NodeId peer, long term, SnapshotMeta snapshot, long offset, int maxBytes)
+            implements Reading {}
 
     /** Reports that a membership change was rejected without any effect. */
     public record ChangeRefused(long requestId, ChangeRefusal reason) {}
@@ -100,7 +102,7 @@ public final class Effects {
     private final List<Appended> appended = new ArrayList<>();
     private final List<ReadReady> readReady = new ArrayList<>();
     private final List<Refused> refused = new ArrayList<>();
-    private final List<ReadChunk> readChunks = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final List<SnapshotRequest> stageChunks = new ArrayList<>();
     private final List<ChangeRefused> changesRefused = new ArrayList<>();
     private final List<TransferEnded> transfersEnded = new ArrayList<>();
@@ -154,7 +156,7 @@ public final class Effects {
     }
 
     public void readChunk(ReadChunk request) {
-        readChunks.add(request);
+        readings.add(request);
     }
 
     public void stageChunk(SnapshotRequest request) {
@@ -175,6 +177,11 @@ public final class Effects {
 
     public void transferEnded(long requestId, TransferOutcome outcome) {
         transfersEnded.add(new TransferEnded(requestId, outcome));
+    }
+
+    /** Reports a problem that needs an operator, although the node continues. */
+    public void warn(String text) {
+        warnings.add(text);
     }
 
     /** Stops the node. The reason tells the user what to do. */
@@ -233,7 +240,7 @@ public final class Effects {
     }
 
     public List<ReadChunk> readChunks() {
-        return readChunks;
+        return readings(ReadChunk.class);
     }
 
     /** Returns the pieces of a snapshot to store, in this order. */
@@ -259,13 +266,17 @@ public final class Effects {
         return transfersEnded;
     }
 
+    public List<String> warnings() {
+        return warnings;
+    }
+
     /** Returns the reason why this node must stop, or null. */
     public @Nullable String stop() {
         return stop;
     }
 
     public void clear() {
-        readChunks.clear();
+        warnings.clear();
         stageChunks.clear();
         changesRefused.clear();
         transfersEnded.clear();

@@ -25,9 +25,9 @@ class JointVoteTallyTest {
 
     /** An election in one membership. */
     private record Election(Membership membership, VoteTally tally) {
-        boolean count(NodeId voter, Grant grant) {
-            tally.count(voter, grant);
-            return tally.isWon(membership, membership.members());
+        boolean count(NodeId voter) {
+            tally.count(voter);
+            return tally.isWon(membership);
         }
     }
 
@@ -38,20 +38,20 @@ class JointVoteTallyTest {
     @Test
     void aMajorityOfEachPartIsNeeded() {
         Election election = election(joint(List.of(3L, 4L, 5L), List.of(1L, 2L, 3L), List.of(9L)));
-        assertThat(election.count(NodeId.of(1), Grant.PLAIN)).isFalse();
-        assertThat(election.count(NodeId.of(2), Grant.PLAIN)).isFalse();
-        assertThat(election.count(NodeId.of(9), Grant.PLAIN)).isFalse();
-        assertThat(election.count(NodeId.of(4), Grant.PLAIN)).isFalse();
-        assertThat(election.count(NodeId.of(4), Grant.PLAIN)).isFalse();
-        assertThat(election.count(NodeId.of(5), Grant.PLAIN)).isTrue();
+        assertThat(election.count(NodeId.of(1))).isFalse();
+        assertThat(election.count(NodeId.of(2))).isFalse();
+        assertThat(election.count(NodeId.of(9))).isFalse();
+        assertThat(election.count(NodeId.of(4))).isFalse();
+        assertThat(election.count(NodeId.of(4))).isFalse();
+        assertThat(election.count(NodeId.of(5))).isTrue();
     }
 
     /** It votes until the change is finished. */
     @Test
     void aVoterThatIsBeingDemotedStillVotes() {
         Election election = election(joint(List.of(1L), List.of(1L, 2L), List.of(2L)));
-        assertThat(election.count(NodeId.of(1), Grant.PLAIN)).isFalse();
-        assertThat(election.count(NodeId.of(2), Grant.PLAIN)).isTrue();
+        assertThat(election.count(NodeId.of(1))).isFalse();
+        assertThat(election.count(NodeId.of(2))).isTrue();
     }
 
     private static List<Long> some(SplittableRandom random) {
@@ -71,62 +71,6 @@ class JointVoteTallyTest {
         return yes > voters.size() - yes;
     }
 
-    @Test
-    void doubtfulVotesWinOnlyIfAllMembersGrantTheirs() {
-        Election election = election(joint(List.of(1L, 2L, 3L), List.of(), List.of()));
-        assertThat(election.count(NodeId.of(1), Grant.DOUBTFUL)).isFalse();
-        assertThat(election.count(NodeId.of(2), Grant.DOUBTFUL)).isFalse();
-        assertThat(election.count(NodeId.of(3), Grant.NONE)).isFalse();
-        assertThat(election.count(NodeId.of(3), Grant.DOUBTFUL)).isTrue();
-        Election plain = election(joint(List.of(1L, 2L, 3L), List.of(), List.of()));
-        assertThat(plain.count(NodeId.of(1), Grant.PLAIN)).isFalse();
-        assertThat(plain.count(NodeId.of(2), Grant.DOUBTFUL)).isFalse();
-        assertThat(plain.count(NodeId.of(3), Grant.PLAIN)).isTrue();
-        assertThat(election(Membership.ofVoters(NodeId.of(1))).count(NodeId.of(1), Grant.DOUBTFUL))
-                .isTrue();
-        assertThat(election(Membership.NONE).count(NodeId.of(1), Grant.DOUBTFUL))
-                .isFalse();
-    }
-
-    /** A learner may have the only intact copy of an entry, so its vote is needed too. */
-    @Test
-    void doubtfulVotesNeedTheLearnersToo() {
-        Election election = election(joint(List.of(1L), List.of(), List.of(2L)));
-        assertThat(election.count(NodeId.of(1), Grant.DOUBTFUL)).isFalse();
-        assertThat(election.count(NodeId.of(2), Grant.NONE)).isFalse();
-        assertThat(election.count(NodeId.of(2), Grant.PLAIN)).isTrue();
-    }
-
-    /** If any vote is doubtful, all old and new voters and all learners must grant theirs. */
-    @Test
-    void fiftyThousandElectionsWithDoubtsAgreeWithCounting() {
-        for (long seed = 0; seed < 50_000; seed++) {
-            SplittableRandom random = new SplittableRandom(seed);
-            List<Long> voters = some(random);
-            List<Long> outgoing = random.nextInt(3) == 0 ? List.of() : some(random);
-            List<Long> learners = new ArrayList<>(some(random));
-            learners.removeAll(voters);
-            Election election = election(joint(voters, outgoing, learners));
-            Set<Long> plain = new HashSet<>();
-            Set<Long> given = new HashSet<>();
-            for (int votes = random.nextInt(25); votes > 0; votes--) {
-                long voter = random.nextInt(1, 9);
-                Grant grant = List.of(Grant.NONE, Grant.DOUBTFUL, Grant.PLAIN).get(random.nextInt(3));
-                if (grant != Grant.NONE) {
-                    given.add(voter);
-                }
-                if (grant == Grant.PLAIN) {
-                    plain.add(voter);
-                }
-                boolean majority = won(voters, plain) && (outgoing.isEmpty() || won(outgoing, plain));
-                boolean all = given.containsAll(voters) && given.containsAll(outgoing) && given.containsAll(learners);
-                if (election.count(NodeId.of(voter), grant) != (majority || all)) {
-                    throw new AssertionError("seed " + seed + ": plain " + plain + ", given " + given);
-                }
-            }
-        }
-    }
-
     /** Counts again after each vote. Some votes are duplicates, or come from learners and non-members. */
     @Test
     void fiftyThousandElectionsAgreeWithCounting() {
@@ -140,7 +84,7 @@ class JointVoteTallyTest {
                 long voter = random.nextInt(1, 10);
                 granted.add(voter);
                 boolean expected = won(voters, granted) && (outgoing.isEmpty() || won(outgoing, granted));
-                if (election.count(NodeId.of(voter), Grant.PLAIN) != expected) {
+                if (election.count(NodeId.of(voter)) != expected) {
                     throw new AssertionError("seed " + seed + ": " + granted);
                 }
             }

@@ -40,8 +40,7 @@ class VoteRulesTest {
 
     private static boolean vote(NodeId votedFor, RaftLog log, long lastIndex, long lastTerm) {
         return VoteRules.vote(
-                        new HardState(5, votedFor), log, undamaged(log), new VoteRequest(A, ME, 5, lastIndex, lastTerm))
-                .isGiven();
+                new HardState(5, votedFor), log, undamaged(log), new VoteRequest(A, ME, 5, lastIndex, lastTerm));
     }
 
     @Test
@@ -79,17 +78,18 @@ class VoteRulesTest {
             boolean upToDate = lastTerm > mineTerm || (lastTerm == mineTerm && lastIndex >= terms.size());
             boolean expected = asked == myTerm && !votedFor.equals(B) && upToDate;
             boolean expectedPre = !live && asked > myTerm && upToDate;
-            Grant vote = VoteRules.vote(state, log, undamaged(log), new VoteRequest(A, ME, asked, lastIndex, lastTerm));
-            Grant pre = VoteRules.preVote(
+            boolean vote =
+                    VoteRules.vote(state, log, undamaged(log), new VoteRequest(A, ME, asked, lastIndex, lastTerm));
+            boolean pre = VoteRules.preVote(
                     state, log, undamaged(log), new PreVoteRequest(A, ME, asked, lastIndex, lastTerm), live);
-            if (vote != (expected ? Grant.PLAIN : Grant.NONE) || pre != (expectedPre ? Grant.PLAIN : Grant.NONE)) {
+            if (vote != expected || pre != expectedPre) {
                 throw new AssertionError("seed " + seed);
             }
         }
     }
 
     private record Damaged(RaftLog log, LogDamage damage) {
-        Grant own() {
+        boolean own() {
             return VoteRules.own(log, damage);
         }
     }
@@ -103,9 +103,9 @@ class VoteRulesTest {
         return new Damaged(log, damage(recovered, log));
     }
 
-    private static Grant asked(Damaged node, long lastIndex, long lastTerm) {
+    private static boolean asked(Damaged node, long lastIndex, long lastTerm) {
         HardState free = new HardState(5, NodeId.NONE);
-        Grant vote = VoteRules.vote(free, node.log(), node.damage(), new VoteRequest(A, ME, 5, lastIndex, lastTerm));
+        boolean vote = VoteRules.vote(free, node.log(), node.damage(), new VoteRequest(A, ME, 5, lastIndex, lastTerm));
         assertThat(VoteRules.preVote(
                         free, node.log(), node.damage(), new PreVoteRequest(A, ME, 6, lastIndex, lastTerm), false))
                 .isEqualTo(vote);
@@ -113,30 +113,30 @@ class VoteRulesTest {
     }
 
     /**
-     * The log has the entries 1 to 4 of term 2. The node has certainly acknowledged entries up to 6 of term 3, and
-     * perhaps up to 8.
+     * The log has the entries 1 to 4 of term 2. Entries up to 6 of term 3 were durable, and an unfinished write reached
+     * entry 8.
      */
     @Test
     void aDamagedNodeVotesAsIfItHadItsAcknowledgedEntries() {
         Damaged log = damaged(4, new Promised(new LogPosition(6, 3), new LogPosition(8, 3)));
-        assertThat(asked(log, 4, 2)).isEqualTo(Grant.NONE);
-        assertThat(asked(log, 900, 2)).isEqualTo(Grant.NONE);
-        assertThat(asked(log, 5, 3)).isEqualTo(Grant.NONE);
-        assertThat(asked(log, 6, 3)).isEqualTo(Grant.DOUBTFUL);
-        assertThat(asked(log, 7, 3)).isEqualTo(Grant.DOUBTFUL);
-        assertThat(asked(log, 8, 3)).isEqualTo(Grant.PLAIN);
-        assertThat(asked(log, 1, 4)).isEqualTo(Grant.PLAIN);
-        assertThat(log.own()).isEqualTo(Grant.NONE);
+        assertThat(asked(log, 4, 2)).isFalse();
+        assertThat(asked(log, 900, 2)).isFalse();
+        assertThat(asked(log, 5, 3)).isFalse();
+        assertThat(asked(log, 6, 3)).isTrue();
+        assertThat(asked(log, 7, 3)).isTrue();
+        assertThat(asked(log, 8, 3)).isTrue();
+        assertThat(asked(log, 1, 4)).isTrue();
+        assertThat(log.own()).isFalse();
     }
 
     @Test
-    void aNodeThatMayLackEntriesDoubtsItsOwnVoteToo() {
+    void anUnfinishedWriteDoesNotCountInVotes() {
         Damaged log = damaged(4, new Promised(new LogPosition(4, 2), new LogPosition(5, 2)));
-        assertThat(log.own()).isEqualTo(Grant.DOUBTFUL);
-        assertThat(asked(log, 3, 2)).isEqualTo(Grant.NONE);
-        assertThat(asked(log, 4, 2)).isEqualTo(Grant.DOUBTFUL);
-        assertThat(asked(log, 5, 2)).isEqualTo(Grant.PLAIN);
-        assertThat(damaged(5, Promised.NOTHING).own()).isEqualTo(Grant.PLAIN);
+        assertThat(log.own()).isTrue();
+        assertThat(asked(log, 3, 2)).isFalse();
+        assertThat(asked(log, 4, 2)).isTrue();
+        assertThat(asked(log, 5, 2)).isTrue();
+        assertThat(damaged(5, Promised.NOTHING).own()).isTrue();
     }
 
     @Test
@@ -144,10 +144,10 @@ class VoteRulesTest {
         Membership five = Membership.ofVoters(ME, A, B, NodeId.of(4), NodeId.of(5));
         VoteTally tally = new VoteTally();
         for (NodeId voter : List.of(A, A, A, NodeId.of(9), B)) {
-            tally.count(voter, Grant.PLAIN);
-            assertThat(tally.isWon(five, five.members())).isFalse();
+            tally.count(voter);
+            assertThat(tally.isWon(five)).isFalse();
         }
-        tally.count(ME, Grant.PLAIN);
-        assertThat(tally.isWon(five, five.members())).isTrue();
+        tally.count(ME);
+        assertThat(tally.isWon(five)).isTrue();
     }
 }

@@ -33,9 +33,9 @@ final class LogDamage {
         stored = other.stored;
     }
 
-    void lose(List<Entry> log, Set<Long> lost, boolean doubtful) {
+    void lose(List<Entry> log, Set<Long> lost, boolean proven) {
         LogPosition end = remove(log, lost);
-        show(new Promised(doubtful ? NOWHERE : end, end));
+        show(new Promised(proven ? end : NOWHERE, end));
     }
 
     /** Returns the last position that the disk held. */
@@ -131,7 +131,7 @@ final class LogDamage {
         Promised promised = later(shownByRecords, stored);
         return switch (planted) {
             case FORGETS_ACKNOWLEDGED -> Promised.NOTHING;
-            case CERTAIN_IS_DOUBTFUL -> new Promised(NOWHERE, promised.possible());
+            case DAMAGE_LOOKS_UNFINISHED -> new Promised(NOWHERE, promised.possible());
             default -> promised;
         };
     }
@@ -147,7 +147,7 @@ final class LogDamage {
 
     /** Returns the uninterrupted parts of the log after gaps. */
     List<Salvage> salvage() {
-        if (planted == PlantedFault.FORGETS_ACKNOWLEDGED || planted == PlantedFault.CERTAIN_IS_DOUBTFUL) {
+        if (planted == PlantedFault.FORGETS_ACKNOWLEDGED || planted == PlantedFault.DAMAGE_LOOKS_UNFINISHED) {
             afterGaps.clear();
         }
         List<Salvage> parts = new ArrayList<>();

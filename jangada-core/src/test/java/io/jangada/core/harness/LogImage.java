@@ -165,13 +165,14 @@ public final class LogImage {
         entries.subList((int) (index - baseIndex), entries.size()).clear();
     }
 
-    /**
-     * Damages these entries; the intact ones after the first of them leave the log.
-     *
-     * @param doubtful whether the disk cannot know if the entries were ever complete
-     */
-    public void lose(Set<Long> lost, boolean doubtful) {
-        damage.lose(entries, lost, doubtful);
+    /** Damages these entries; the intact ones after the first of them leave the log. */
+    public void lose(Set<Long> lost) {
+        damage.lose(entries, lost, true);
+    }
+
+    /** Damages entries before a checkpoint has proven them durable, so that they look like an unfinished write. */
+    public void loseUnproven(Set<Long> lost) {
+        damage.lose(entries, lost, false);
     }
 
     /** Leaves the trace of a write that was interrupted before its last entry. */

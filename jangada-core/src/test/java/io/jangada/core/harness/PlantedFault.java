@@ -5,10 +5,9 @@ public enum PlantedFault {
     NONE,
     /** The disk does not report which entries it has acknowledged and lost. */
     FORGETS_ACKNOWLEDGED,
-    /** The disk reports every acknowledged entry as one that may never have been complete. */
-    CERTAIN_IS_DOUBTFUL,
-    /** A candidate counts doubtful votes like normal ones. */
-    COUNTS_DOUBTFUL_VOTES,
+    /** The disk reports every acknowledged entry as one of an unfinished write. */
+    DAMAGE_LOOKS_UNFINISHED,
+
     /** A candidate that certainly lacks entries it has acknowledged counts its own vote. */
     COUNTS_OWN_VOTE,
     /** The disk does not store the acknowledged positions before damaged records are overwritten. */

@@ -51,7 +51,7 @@ class AppendCheckBaseTest {
 
     @Test
     void entriesThatContradictCommittedOnesDoNotFit() {
-        assertThat(check(compacted(), 1, 1, 3).verdict()).isEqualTo(Verdict.MALFORMED);
+        assertThat(check(compacted(), 1, 1, 3).verdict()).isEqualTo(Verdict.CONFLICT_WITH_COMMITTED);
         assertThat(check(compacted(), 1, 3).verdict()).isEqualTo(Verdict.MISMATCH);
         assertThat(check(compacted(), 3, 1).verdict()).isEqualTo(Verdict.MISMATCH);
     }

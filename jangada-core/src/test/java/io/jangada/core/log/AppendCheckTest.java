@@ -49,7 +49,7 @@ class AppendCheckTest {
     void requestsThatNoLeaderSendsAreMalformed() {
         RaftLog log = RaftLogs.of(1, 1, 2, 2);
         log.commitTo(3);
-        assertThat(check(log, request(1, 1, 3)).verdict()).isEqualTo(Verdict.MALFORMED);
+        assertThat(check(log, request(1, 1, 3)).verdict()).isEqualTo(Verdict.CONFLICT_WITH_COMMITTED);
         assertThat(check(log, request(4, 2, 1)).verdict()).isEqualTo(Verdict.MALFORMED);
         assertThat(check(log, request(4, 2, 10)).verdict()).isEqualTo(Verdict.MALFORMED);
         assertThat(check(log, request(-1, 0)).verdict()).isEqualTo(Verdict.MALFORMED);

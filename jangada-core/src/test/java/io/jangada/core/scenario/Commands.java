@@ -106,7 +106,7 @@ final class Commands {
         });
         commands.put("damage", words -> {
             CoreNode node = node(words);
-            scenario.damage(node, Words.numbers(words.next()), words.take("doubtful"));
+            scenario.damage(node, Words.numbers(words.next()));
         });
         commands.put("forget-snapshots", words -> node(words).deleteOlderSnapshots());
         commands.put("snapshot", words -> scenario.takeSnapshot(node(words)));

@@ -108,10 +108,10 @@ final class ScenarioGroup {
         }
     }
 
-    /** Damages entries of a stopped node; {@code doubtful}: the disk cannot know if they were ever complete. */
-    void damage(CoreNode node, List<Long> indexes, boolean doubtful) {
+    /** Damages entries of a stopped node. */
+    void damage(CoreNode node, List<Long> indexes) {
         requireDown(node);
-        node.disk().lose(new TreeSet<>(indexes), doubtful);
+        node.disk().lose(new TreeSet<>(indexes));
         events.disk(node);
     }
 

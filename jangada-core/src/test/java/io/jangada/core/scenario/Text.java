@@ -99,7 +99,7 @@ final class Text {
         }
         String possible = position(promised.possible());
         if (promised.certain().index() == 0) {
-            return "perhaps acknowledged up to " + possible;
+            return "unfinished write up to " + possible;
         }
         boolean same = promised.certain().equals(promised.possible());
         return "acknowledged up to " + position(promised.certain()) + (same ? "" : ", perhaps up to " + possible);

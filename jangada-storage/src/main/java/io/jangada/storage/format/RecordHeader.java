@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param sequence increases by one with each record of the log, from 1; in a mark, the number of the last record; in a
  *     segment end, the number of the next record
  * @param durable the offset up to which the segment was synced before this record was written
- * @param firstIndex the first entry in the body, 0 if there is none; in a mark, the offset at which the records end
- * @param term the term of all entries in the body, 0 if there are none
+ * @param firstIndex the first entry in the body, 0 if there is none; in a mark, the offset at which the records end; in
+ *     a checkpoint, a committed entry or 0
+ * @param term the term of all entries in the body, 0 if there are none; in a checkpoint, that of its entry
  * @param count the number of entries in the body
  * @param after the log after this record
  */
@@ -79,6 +80,17 @@ public record RecordHeader(
     /** Returns whether this is a record, and neither a mark nor the end of the segment. */
     public boolean isRecord() {
         return (flags & (MARK | END)) == 0;
+    }
+
+    /** Returns whether this record changes nothing, but names a committed entry or proves earlier records durable. */
+    public boolean isCheckpoint() {
+        return count == 0 && (flags & ~(PROMISED | SALVAGE | UNSYNCED_TRUNCATION)) == 0;
+    }
+
+    /** Returns this header of a record without entries as a checkpoint with this committed entry. */
+    public RecordHeader withCommitted(long entryIndex, long entryTerm) {
+        return new RecordHeader(
+                bodyLength, bodyChecksum, sequence, durable, entryIndex, entryTerm, count, flags, after);
     }
 
     public boolean has(int flag) {

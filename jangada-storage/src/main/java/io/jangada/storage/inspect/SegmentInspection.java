@@ -159,6 +159,14 @@ public final class SegmentInspection {
         if (record.header().has(RecordHeader.DROP)) {
             parts.add("discards the intact entries after gaps");
         }
+        if (record.header().isCheckpoint()) {
+            long committed = record.header().firstIndex();
+            parts.add("checkpoint"
+                    + (committed == 0
+                            ? ""
+                            : ", committed up to " + committed + "@"
+                                    + record.header().term()));
+        }
         String entries = entries(record);
         if (!entries.isEmpty()) {
             parts.add(entries);

@@ -8,6 +8,7 @@ import io.jangada.core.model.Promised;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.core.step.WriteBatch.SalvageFate;
 import io.jangada.storage.disk.Disk;
+import io.jangada.storage.format.Checkpoint;
 import io.jangada.storage.format.Checksum;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.LogSummary;
@@ -55,6 +56,8 @@ public final class LogWriter implements Closeable {
     /** The last record that is synced. */
     private long synced;
 
+    private Checkpoint checkpoint;
+
     public LogWriter(
             Disk disk,
             FolderIdentity folder,
@@ -77,6 +80,7 @@ public final class LogWriter implements Closeable {
         this.hardState = recovered.summary().hardState();
         this.truncation = recovered.summary().truncation();
         this.synced = nextSequence - 1;
+        this.checkpoint = recovered.checkpoint();
         this.promised = recovered.state().promised();
         this.buffer = new WriteBuffer(disk, bufferBytes);
         buffer.resume(segment.file(), durable);
@@ -115,6 +119,20 @@ public final class LogWriter implements Closeable {
             flush(); // unwritten entries must be the last ones of the log
             appendRecord(new RecordBody(null, null, WriteBatch.KEEP_ALL, null, List.of(), fate));
         }
+    }
+
+    /** See {@link io.jangada.api.spi.Storage#writeCheckpoint}. */
+    public boolean appendCheckpoint(long commitIndex) throws IOException {
+        boolean isNew =
+                commitIndex > Math.max(checkpoint.commitIndex(), index.baseIndex()) && commitIndex <= index.lastIndex();
+        if (!isNew && checkpoint.coversAll()) {
+            return false;
+        }
+        boolean allSynced = buffer.end() == durable;
+        checkpoint = new Checkpoint(isNew ? commitIndex : checkpoint.commitIndex(), false);
+        appendRecord(new RecordBody(null, null, WriteBatch.KEEP_ALL, null, List.of(), SalvageFate.KEEP));
+        checkpoint = new Checkpoint(checkpoint.commitIndex(), allSynced);
+        return true;
     }
 
     /** Removes {@link SalvageFate#ADOPT} from a batch whose base already closes the gap. */
@@ -172,9 +190,20 @@ public final class LogWriter implements Closeable {
         while (bytes.position() % RecordHeader.ALIGNMENT != 0) {
             bytes.put((byte) 0);
         }
-        body.header(length, Checksum.of(bytes, bodyAt, length), nextSequence, durable, summary(), stateFlags())
-                .encode(bytes, at, segment.header().segmentId() + position);
+        RecordHeader header =
+                body.header(length, Checksum.of(bytes, bodyAt, length), nextSequence, durable, summary(), stateFlags());
+        withCommitted(header).encode(bytes, at, segment.header().segmentId() + position);
         nextSequence++;
+        if (checkpoint.coversAll()) {
+            checkpoint = new Checkpoint(checkpoint.commitIndex(), false);
+        }
+    }
+
+    private RecordHeader withCommitted(RecordHeader header) {
+        long committed = checkpoint.commitIndex();
+        return header.isCheckpoint() && committed > index.baseIndex() && committed <= index.lastIndex()
+                ? header.withCommitted(committed, index.termOf(committed))
+                : header;
     }
 
     private LogSummary summary() {
@@ -219,6 +248,10 @@ public final class LogWriter implements Closeable {
     }
 
     private void truncated(long after) {
+        if (after < checkpoint.commitIndex()) {
+            // Only a forced recovery or the loss of a snapshot removes committed entries.
+            checkpoint = new Checkpoint(0, false);
+        }
         truncation = truncation.next(nextSequence, after, synced);
     }
 

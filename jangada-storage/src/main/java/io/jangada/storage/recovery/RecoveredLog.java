@@ -1,6 +1,7 @@
 package io.jangada.storage.recovery;
 
 import io.jangada.core.model.LogState;
+import io.jangada.storage.format.Checkpoint;
 import io.jangada.storage.format.LogSummary;
 import io.jangada.storage.index.LogIndex;
 import io.jangada.storage.segment.OpenSegment;
@@ -24,4 +25,5 @@ public record RecoveredLog(
         long nextSequence,
         List<Long> otherSegments,
         OpenSegment segment,
-        long end) {}
+        long end,
+        Checkpoint checkpoint) {}

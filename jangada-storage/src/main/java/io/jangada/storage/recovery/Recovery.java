@@ -115,7 +115,8 @@ public final class Recovery {
                 replay.nextSequence(),
                 others.stream().map(SegmentFile::number).toList(),
                 segment,
-                end);
+                end,
+                replay.checkpoint());
     }
 
     /** Continues the log in a new segment. Everything after the last intact record of the old one becomes invalid. */
@@ -163,17 +164,25 @@ public final class Recovery {
         if (state.promised().isNothing() && state.salvage().isEmpty()) {
             return;
         }
+        if (state.promised().certain().index() == 0) {
+            LOG.info(
+                    "the last write to the log in {} is incomplete, as after a power failure. It counts as not"
+                            + " acknowledged: the log ends with entry {} instead of {}",
+                    disk.location(),
+                    state.lastIndex(),
+                    state.promised().possible().index());
+            return;
+        }
         String afterGaps = state.salvage().stream()
                 .map(part -> part.firstIndex() + ".." + part.lastIndex())
                 .collect(Collectors.joining(", "));
         LOG.warn(
-                "the log in {} is damaged: entries after {} are missing. It certainly had entries up to {}, and"
-                        + " possibly up to {}. Intact entries after gaps: {}. The node votes as if it had all"
-                        + " entries, and fetches the missing ones from other members",
+                "the log in {} is damaged: entries after {} are missing, although it had entries up to {}. Intact"
+                        + " entries after gaps: {}. The node votes as if it had all entries, and fetches the missing"
+                        + " ones from other members",
                 disk.location(),
                 state.lastIndex(),
                 Math.max(state.lastIndex(), state.promised().certain().index()),
-                Math.max(state.lastIndex(), state.promised().possible().index()),
                 afterGaps.isEmpty() ? "none" : afterGaps);
     }
 }

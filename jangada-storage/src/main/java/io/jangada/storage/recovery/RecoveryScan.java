@@ -286,6 +286,7 @@ final class RecoveryScan {
         if (!contradiction.isEmpty()) {
             throw damaged(segment, record.position(), contradiction);
         }
+        replay.applyCheckpoint(record);
         RecordHeader header = record.header();
         long recordEnd = record.position() + header.size();
         end = new SegmentEnd(recordEnd, false);

@@ -12,6 +12,7 @@ import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.Promised;
 import io.jangada.core.model.Salvage;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.storage.format.Checkpoint;
 import io.jangada.storage.format.LogSummary;
 import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
@@ -51,6 +52,10 @@ final class Replay {
      */
     private boolean hadEntriesAfterGap;
 
+    private LogPosition committed = NOWHERE;
+    /** The sequence number of the last checkpoint that was the first record of its write. */
+    private long provingSequence;
+
     LogIndex index() {
         return index;
     }
@@ -58,6 +63,26 @@ final class Replay {
     /** Returns the sequence number of the next record. */
     long nextSequence() {
         return nextSequence;
+    }
+
+    /**
+     * Returns the state of the checkpoints. A committed entry counts only if the log still has it with the same term:
+     * after damage, a repair may have put other entries there.
+     */
+    Checkpoint checkpoint() {
+        long entry = committed.index();
+        boolean inLog =
+                entry > index.baseIndex() && entry <= index.lastIndex() && index.termOf(entry) == committed.term();
+        return new Checkpoint(inLog ? entry : 0, provingSequence == nextSequence - 1);
+    }
+
+    /** Takes the committed entry from an intact record, if that is a checkpoint. */
+    void applyCheckpoint(ScannedRecord record) {
+        RecordHeader header = record.header();
+        if (header.isCheckpoint()) {
+            committed = new LogPosition(header.firstIndex(), header.term());
+            provingSequence = header.durable() == record.position() ? header.sequence() : provingSequence;
+        }
     }
 
     /** Returns the end of the log, or the last position beyond it that the node certainly acknowledged. */

@@ -17,17 +17,24 @@ import org.jspecify.annotations.Nullable;
  * The snapshots in the folder and their current readers. Determines which snapshots can be deleted, but accesses no
  * file. Thread-safe.
  *
- * <p>A transfer to a follower consists of many reads, perhaps over hours. So the snapshot that was read last and not
- * completely remains. Only one does, so followers that stop during a transfer cannot fill the disk.
+ * <p>A transfer to a follower consists of many reads, perhaps over hours. So a snapshot whose transfer is unfinished
+ * remains: the one that was read last in any case, and others while they are still being read. Followers that stop
+ * during a transfer therefore cannot fill the disk.
  */
 public final class SnapshotCatalog {
     private static final Comparator<StoredSnapshot> OLDEST_FIRST = Comparator.comparingLong(
                     (StoredSnapshot snapshot) -> snapshot.meta().index())
             .thenComparingLong(snapshot -> snapshot.meta().term());
 
+    /** A transfer counts as stopped if nothing is read while this many snapshots are taken. */
+    private static final int IDLE_ROUNDS = 4;
+
     private final List<StoredSnapshot> snapshots = new ArrayList<>();
     private final Map<String, Integer> readers = new HashMap<>();
     private final TreeSet<String> damaged = new TreeSet<>();
+    /** The unfinished transfers by file name, each with the number of new snapshots since its latest read. */
+    private final Map<String, Integer> transfers = new HashMap<>();
+
     private @Nullable StoredSnapshot beingSent;
 
     public synchronized Optional<StoredSnapshot> newest() {
@@ -138,10 +145,12 @@ public final class SnapshotCatalog {
 
     /** Records that a piece of this snapshot was read for a transfer, perhaps the last one. */
     public synchronized void sent(StoredSnapshot snapshot, boolean wasLastPiece) {
-        if (!wasLastPiece) {
+        if (wasLastPiece) {
+            transfers.remove(snapshot.name());
+            beingSent = snapshot.equals(beingSent) ? null : beingSent;
+        } else {
+            transfers.put(snapshot.name(), 0);
             beingSent = snapshot;
-        } else if (snapshot.equals(beingSent)) {
-            beingSent = null;
         }
     }
 
@@ -153,8 +162,12 @@ public final class SnapshotCatalog {
         List<String> names = new ArrayList<>(damaged);
         names.removeIf(readers::containsKey);
         damaged.removeAll(names);
+        transfers.replaceAll((name, rounds) -> rounds + 1);
+        transfers.values().removeIf(rounds -> rounds > IDLE_ROUNDS);
         for (StoredSnapshot snapshot : List.copyOf(snapshots.subList(0, Math.max(0, snapshots.size() - retained)))) {
-            if (!readers.containsKey(snapshot.name()) && !snapshot.equals(beingSent)) {
+            if (!readers.containsKey(snapshot.name())
+                    && !snapshot.equals(beingSent)
+                    && !transfers.containsKey(snapshot.name())) {
                 snapshots.remove(snapshot);
                 names.add(snapshot.name());
             }

@@ -41,6 +41,16 @@ final class ObservedStorage implements Storage {
     }
 
     @Override
+    public boolean writeCheckpoint(long commitIndex) throws IOException {
+        return storage.writeCheckpoint(commitIndex);
+    }
+
+    @Override
+    public long recoveredCommitIndex() {
+        return storage.recoveredCommitIndex();
+    }
+
+    @Override
     public void sync() throws IOException {
         storage.sync();
         checks.synced(node);

@@ -27,6 +27,16 @@ abstract class StorageWrapper implements Storage {
     }
 
     @Override
+    public boolean writeCheckpoint(long commitIndex) throws IOException {
+        return real.writeCheckpoint(commitIndex);
+    }
+
+    @Override
+    public long recoveredCommitIndex() {
+        return real.recoveredCommitIndex();
+    }
+
+    @Override
     public void sync() throws IOException {
         real.sync();
     }
