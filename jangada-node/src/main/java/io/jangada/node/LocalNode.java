@@ -77,8 +77,9 @@ public final class LocalNode<R> implements CommandIntake<R> {
         boolean hosted = ports.transport() instanceof GroupTransport;
         this.inbox = new Inbox<>(initial.inboxCapacity(), hosted);
         this.config = new CurrentConfig(initial, hosted, inbox::reconfigured);
-LogPosition applied = Restores.trustedPosition(stateMachine, ports);
-Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied).committedTo(ports.storage().recoveredCommitIndex());
+        LogPosition applied = Restores.trustedPosition(stateMachine, ports);
+        Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
+                .committedTo(ports.storage().recoveredCommitIndex());
         Raft raft = stateMachine instanceof Witness
                 ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime())
                 : Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());

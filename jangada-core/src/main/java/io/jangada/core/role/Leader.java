@@ -51,8 +51,8 @@ final class Leader extends Role {
         this.reads = new LeaderReads(context);
         this.lease = new LeaderLease(context, rounds);
         this.proposals = new LeaderProposals(context, replicator, rounds);
-this.restore = new LeaderRestore(context, replicator, proposals);
-this.transfer = new LeadershipTransfer(context, replicator, rounds, onRequest);
+        this.restore = new LeaderRestore(context, replicator, proposals);
+        this.transfer = new LeadershipTransfer(context, replicator, rounds, onRequest);
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
         this.idle = new IdleCheck(context, rounds);

@@ -42,11 +42,8 @@ public final class LogMirror {
      * remaining last entry.
      */
     private boolean truncatedBySync;
-    /**
-     * The loss that the node has reported as possibly missing since its start; reset when the log has reached that
-     * position.
-     */
-    private Promised reportedLoss = Promised.NOTHING;
+    /** The durable entry that the node has reported as lost since its start; reset when the log has reached it. */
+    private LogPosition reportedLoss = NOWHERE;
 
     /** True if the log may begin at an earlier position: the snapshot before it is damaged. */
     private boolean mayReset;
@@ -103,6 +100,11 @@ public final class LogMirror {
         return new SafetyViolation(PROMISE, "node " + node + " " + how);
     }
 
+    /** Records that the node has handed a checkpoint to its disk. Once it is durable, it proves all earlier syncs. */
+    void checkpoint() {
+        unsynced.add(new WriteBatch(0, null, WriteBatch.KEEP_ALL, List.of()));
+    }
+
     /** Records that the disk has reported all writes so far as durable. */
     public void sync() {
         if (!unsynced.isEmpty()) {
@@ -116,8 +118,8 @@ public final class LogMirror {
             removeReplacedMissing(batch);
             truncatedBySync |= batch.truncates() || batch.salvage() == WriteBatch.SalvageFate.DROP;
             Promised more = batch.promised();
-            if (more != null && more.possible().isAfter(reportedLoss.possible())) {
-                reportedLoss = more;
+            if (more != null && more.certain().isAfter(reportedLoss)) {
+                reportedLoss = more.certain();
             }
             long kept = batch.truncates() ? batch.truncateAfter() : durableBeforeSync.index();
             LogBase base = batch.base();
@@ -127,8 +129,8 @@ public final class LogMirror {
                 durableBeforeSync = kept > durable.base() ? durable.position(kept) : NOWHERE;
             }
         }
-        if (!reportedLoss.possible().isAfter(durable.lastPosition())) {
-            reportedLoss = Promised.NOTHING;
+        if (!reportedLoss.isAfter(durable.lastPosition())) {
+            reportedLoss = NOWHERE;
         }
     }
 
@@ -171,9 +173,9 @@ public final class LogMirror {
         if (unknown != null) {
             throw broken("found " + unknown + " after a log gap, but has never written it: " + found);
         }
-        boolean forgotten = reportedLoss.possible().isAfter(durable.lastPosition())
-                && reportedLoss.possible().isAfter(state.promised().possible())
-                && reportedLoss.possible().isAfter(found.lastPosition());
+        boolean forgotten = reportedLoss.isAfter(durable.lastPosition())
+                && reportedLoss.isAfter(state.promised().certain())
+                && reportedLoss.isAfter(found.lastPosition());
         if (forgotten) {
             throw broken("no longer reports that it may have acknowledged entries up to " + reportedLoss
                     + ": it recovered " + found + " and reports " + state.promised());
@@ -194,7 +196,7 @@ public final class LogMirror {
         durable = found.copy();
         noteOwnEntry();
         durableBeforeSync = NOWHERE;
-        reportedLoss = state.promised();
+        reportedLoss = state.promised().certain();
         return lost;
     }
 

@@ -166,6 +166,11 @@ public final class SafetyChecks {
         check(() -> disk(node).sync());
     }
 
+    /** Records that a node has handed a checkpoint to its disk. */
+    public void writesCheckpoint(NodeId node) {
+        disk(node).checkpoint();
+    }
+
     /** Records that a node's store has made this snapshot durable. */
     public void stored(NodeId node, SnapshotMeta snapshot) {
         check(() -> snapshotSafety.stored(node, snapshot, ledger, memberships));

@@ -17,7 +17,8 @@ import java.util.TreeSet;
  * <p>The log format keeps two copies of the important data in separate blocks, and one of them must survive: the two
  * copies of a file header, and for the latest write its end mark or its records. This class draws which one survives
  * and may damage everything else. After a power failure during a write, the whole latest acknowledged write survives,
- * because the end mark after it may have been overwritten.
+ * because the end mark after it may have been overwritten. So does a write that no checkpoint has proven durable yet:
+ * damage to it is the stated limit of recovery.
  */
 final class DiskDamager {
     private static final int BLOCK_SECTORS = (4 << 10) / SimDisk.SECTOR_BYTES;
@@ -38,8 +39,11 @@ final class DiskDamager {
     private final SimDisk disk;
     private final SimRandom chance;
     private final DiskDecay plan;
+    private final boolean endsWithCheckpoint;
 
-    DiskDamager(SimDisk disk, SimRandom chance, DiskDecay plan) {
+    /** @param endsWithCheckpoint whether the latest write has only a checkpoint */
+    DiskDamager(SimDisk disk, SimRandom chance, DiskDecay plan, boolean endsWithCheckpoint) {
+        this.endsWithCheckpoint = endsWithCheckpoint;
         this.disk = disk;
         this.chance = chance;
         this.plan = plan;
@@ -128,7 +132,7 @@ final class DiskDamager {
     private Set<Integer> sparedOfLatestWrite(String segment, boolean interrupted) throws IOException {
         Set<Integer> blocks = new TreeSet<>();
         disk.lastForced(segment).forEach(sector -> blocks.add(block(sector)));
-        if (interrupted || blocks.isEmpty()) {
+        if (interrupted || blocks.isEmpty() || !endsWithCheckpoint) {
             return blocks;
         }
         int mark = Collections.max(blocks);

@@ -31,6 +31,7 @@ final class NodeDisk {
     /** True if the power has failed during a write since the disk was last opened. */
     private boolean interrupted;
 
+    private boolean endsWithCheckpoint;
     private long spoiled;
     private boolean filled;
     /** True if writes may have failed for lack of space since the disk was last opened. */
@@ -61,7 +62,7 @@ final class NodeDisk {
 
     /** Damages the disk at random. Returns the damaged sectors. */
     List<DiskDamager.DamagedSector> decay() throws IOException {
-        return new DiskDamager(disk, chance, decay).damage(interrupted);
+        return new DiskDamager(disk, chance, decay, endsWithCheckpoint).damage(interrupted);
     }
 
     /** Returns the number of sectors corrupted by power failures since the previous call. */
@@ -74,6 +75,7 @@ final class NodeDisk {
     SegmentedLog open() throws IOException {
         disk.setFaults(Faults.NONE);
         interrupted = false;
+        endsWithCheckpoint = false;
         if (overflowed) {
             free();
         }
@@ -119,6 +121,11 @@ final class NodeDisk {
     void failAfter(long operations) {
         long last = disk.operations() + operations;
         disk.setFaults(Faults.at(number -> number > last));
+    }
+
+    /** Records a completed sync of the log, and whether it had only a checkpoint. */
+    void synced(boolean onlyCheckpoint) {
+        endsWithCheckpoint = onlyCheckpoint;
     }
 
     /** Ends the process. All written data survives. */

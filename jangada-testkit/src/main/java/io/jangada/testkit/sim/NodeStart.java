@@ -45,7 +45,8 @@ final class NodeStart {
             SnapshotMeta newest = snapshots.newest().orElse(null);
             traceRecovery(recovered, newest == null ? 0 : newest.index());
             world.checks().started(id, recovered, entries, salvaged(storage, recovered), newest);
-            return new Stores(new ObservedStorage(id, storage, world), new ObservedSnapshots(id, snapshots, world));
+            return new Stores(
+                    new ObservedStorage(id, storage, disk, world), new ObservedSnapshots(id, snapshots, world));
         } catch (IOException e) {
             world.checks()
                     .report(new SafetyViolation(

@@ -17,8 +17,11 @@ final class ObservedStorage implements Storage {
     private final Storage storage;
     private final SafetyChecks checks;
     private final SimStats stats;
+    private final NodeDisk disk;
+    private boolean hasUnsyncedBatches;
 
-    ObservedStorage(NodeId node, Storage storage, SimWorld world) {
+    ObservedStorage(NodeId node, Storage storage, NodeDisk disk, SimWorld world) {
+        this.disk = disk;
         this.node = node;
         this.storage = storage;
         this.checks = world.checks();
@@ -37,12 +40,17 @@ final class ObservedStorage implements Storage {
         if (base != null) {
             stats.deed(base.reset() ? Deed.LOG_RESET : Deed.COMPACTION);
         }
+        hasUnsyncedBatches = true;
         storage.write(batch);
     }
 
     @Override
     public boolean writeCheckpoint(long commitIndex) throws IOException {
-        return storage.writeCheckpoint(commitIndex);
+        boolean written = storage.writeCheckpoint(commitIndex);
+        if (written) {
+            checks.writesCheckpoint(node);
+        }
+        return written;
     }
 
     @Override
@@ -54,6 +62,8 @@ final class ObservedStorage implements Storage {
     public void sync() throws IOException {
         storage.sync();
         checks.synced(node);
+        disk.synced(!hasUnsyncedBatches);
+        hasUnsyncedBatches = false;
     }
 
     @Override
