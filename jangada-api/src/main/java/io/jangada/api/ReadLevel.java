@@ -25,8 +25,9 @@ public sealed interface ReadLevel {
     ReadLevel LEASE = new Lease();
 
     /**
-     * The result includes the commands that this node has applied. It can be arbitrarily old. The read sends no message
-     * and needs no leader.
+     * The result includes the commands that this node has applied. It can be arbitrarily old. After a restart, it
+     * includes the commands that the node had applied about 50 ms before it stopped; after {@code close} of an idle
+     * node, all of them. The read sends no message and needs no leader.
      */
     ReadLevel LOCAL = new Local();
 
