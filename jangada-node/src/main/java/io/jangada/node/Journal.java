@@ -80,8 +80,12 @@ final class Journal implements Worker {
 
     /** Writes the outstanding checkpoint after the last step. Batches that are still queued are not written. */
     void writeLastCheckpoint() {
-        // A queued batch may replace the entry that the storage has at the commit index.
-        long committed = queue.isEmpty() ? checkpoints.commitIndex() : 0;
+        // A queued reset replaces the entry that the storage has at the commit index.
+        WriteBatch queued = queue.poll();
+        while (queued != null && queued.base() == null) {
+            queued = queue.poll();
+        }
+        long committed = queued == null ? checkpoints.commitIndex() : 0;
         try {
             checkpoints.writeAndSync(committed, 0);
         } catch (IOException | RuntimeException e) {

@@ -14,6 +14,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,6 +78,64 @@ class WitnessTest {
         group.pass(3_000);
         assertThat(group.restart(WITNESS).status().raft().firstIndex()).isEqualTo(52);
         assertThat(pieces).filteredOn(piece -> piece.to().equals(WITNESS)).hasSize(1);
+    }
+
+    /** A late rejection can make a leader offer its snapshot to a witness that has all entries. */
+    @Test
+    void aPlainOfferDoesNotMakeItCompact() {
+        group.cutOff.add(second);
+        commitFifty();
+        SnapshotMeta newest = group.snapshots(first).newest().orElseThrow();
+        group.redeliver(
+                new SnapshotRequest(first, WITNESS, leader.status().raft().term(), newest, 0, new byte[0]));
+        group.pass(1_000);
+        assertThat(group.node(3).status().raft().firstIndex()).isEqualTo(1);
+        group.cutOff.clear();
+        group.pass(3_000);
+        assertThat(group.node(3).status().raft().firstIndex()).isEqualTo(52);
+    }
+
+    /** Node 4 and the witness would be a majority without the commands. */
+    @Test
+    void noVoterIsRemovedWhileAMajorityWouldLackSkippedEntries() {
+        group.add(NEW);
+        assertThat(change(new MembershipStep.AddVoter(NEW, MemberInfo.UNKNOWN))).isCompleted();
+        group.cutOff.add(NEW);
+        commitFifty();
+        assertThat(Outcome.failureOf(change(new MembershipStep.Remove(second)))).hasMessageContaining("would stop");
+        group.cutOff.clear();
+        group.pass(2_000);
+        assertThat(change(new MembershipStep.Remove(second))).isCompleted();
+    }
+
+    @Test
+    void theFirstOneReplacesAMemberThatHasNeverConnected() {
+        Group full = new Group(3, true);
+        LocalNode<String> node = full.elect();
+        NodeId self = node.status().raft().self();
+        NodeId dead = NodeId.of(self.value() % 3 + 1);
+        full.cutOff.add(dead);
+        requireNonNull(full.receivers.get(self)).peerReadsWitnesses(NodeId.of(dead.value() % 3 + 1), true);
+        full.otherMachines.put(NEW, Witness::new);
+        full.add(NEW);
+        MembershipChange replace = MembershipChange.of(new MembershipStep.Replace(NEW, MemberInfo.witnessAt(""), dead));
+        CompletableFuture<MembershipAt> replaced = node.changeMembership(replace, Duration.ofSeconds(5));
+        full.pass(2_000);
+        assertThat(replaced).isCompleted();
+    }
+
+    @Test
+    void itTransfersToAMemberThatNeverLeadsIfNoOtherIsLeft() {
+        assertThat(change(new MembershipStep.Describe(second, new MemberInfo("", MemberInfo.NEVER_LEADS, 0))))
+                .isCompleted();
+        group.cutOff.add(second);
+        commitFifty();
+        group.cutOff.clear();
+        group.cutOff.add(first);
+        group.pass(4_000);
+        CompletableFuture<String> next = group.node(second.value()).propose(Group.bytes("b"));
+        group.pass(100);
+        assertThat(next).isCompletedWithValue("b#51");
     }
 
     @Test

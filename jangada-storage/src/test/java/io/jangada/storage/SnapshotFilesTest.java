@@ -186,6 +186,22 @@ class SnapshotFilesTest {
     }
 
     @Test
+    void eachSnapshotStaysWhileAFollowerReadsIt() throws IOException {
+        SnapshotMeta one = snapshots.take(5, 1, MEMBERS, state(bytes(3_000)));
+        SnapshotMeta other = snapshots.take(6, 1, MEMBERS, state(bytes(3_000)));
+        for (int index = 7; index < 15; index++) {
+            assertThat(snapshots.read(one, 10L * index, 10)).hasSize(10);
+            assertThat(snapshots.read(other, 10L * index, 10)).hasSize(10);
+            snapshots.take(index, 1, MEMBERS, state(bytes(10)));
+        }
+        for (int index = 15; index < 20; index++) {
+            snapshots.take(index, 1, MEMBERS, state(bytes(10)));
+        }
+        assertThat(snapshots.read(one, 0, 10)).as("the transfer has stopped").isEmpty();
+        assertThat(snapshots.read(other, 0, 10)).as("read last").hasSize(10);
+    }
+
+    @Test
     void aTransferContinuesAfterARestart() throws IOException {
         byte[] content = bytes(9_000);
         SnapshotMeta meta = foreign(90, content);

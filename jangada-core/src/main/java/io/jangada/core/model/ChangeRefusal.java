@@ -7,8 +7,9 @@ public enum ChangeRefusal {
     INDEX_MISMATCH(3, "the membership has changed since it was read; read it again and check the change"),
     WOULD_LOSE_QUORUM(
             4,
-            "the group would stop, because the leader reaches no majority of the new voters; repair or remove"
-                    + " the unreachable ones first, or force the change"),
+            "the group would stop, because the leader reaches no majority of the new voters, or a majority with the"
+                    + " witness would lack entries; repair or remove the unreachable or lagging voters first, or"
+                    + " force the change"),
     ALREADY_MEMBER(5, "the node is already a member; a node that has lost its data needs a new ID"),
     NOT_A_MEMBER(6, "the node is not a member"),
     NOT_A_LEARNER(7, "the node is already a voter"),

@@ -85,7 +85,10 @@ final class HistoryCheck {
         long last = sent.get(sent.size() - 1).index();
         List<Entry> own = log.slice(first, last, Long.MAX_VALUE);
         if (own.isEmpty() && waiting.size() < MAX_WAITING) {
-            int weight = sent.stream().mapToInt(Entry::weight).sum();
+            int weight = 0;
+            for (Entry entry : sent) {
+                weight += entry.weight();
+            }
             Effects.Load load = new Effects.Load(leader, context.term(), first, last, weight);
             if (waiting.putIfAbsent(load, sent) == null) {
                 context.out().load(load);

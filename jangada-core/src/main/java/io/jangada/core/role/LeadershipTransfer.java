@@ -120,11 +120,18 @@ final class LeadershipTransfer {
     void leaveIfUnwanted() {
         if (context.log.isOfWitness()) {
             leave();
-        } else if (priorityOf(context.self()) == MemberInfo.NEVER_LEADS
-                && !electedOnRequest
-                && context.membership().voters().stream().anyMatch(voter -> priorityOf(voter) >= 0)) {
+        } else if (priorityOf(context.self()) == MemberInfo.NEVER_LEADS && !electedOnRequest && hasVoterThatMayLead()) {
             leave(Leaving.IF_POSSIBLE);
         }
+    }
+
+    private boolean hasVoterThatMayLead() {
+        for (NodeId voter : context.membership().voters()) {
+            if (priorityOf(voter) > MemberInfo.NEVER_LEADS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Transfers leadership to any full voter, because this node cannot lead. */

@@ -53,10 +53,14 @@ final class PeerIncarnations {
     }
 
     private static boolean removes(MembershipChange change, NodeId node) {
-        return change.steps().stream()
-                .anyMatch(step -> step.equals(new MembershipStep.Remove(node))
-                        || (step instanceof MembershipStep.Replace replace
-                                && replace.leaving().equals(node)));
+        for (MembershipStep step : change.steps()) {
+            if (step.equals(new MembershipStep.Remove(node))
+                    || (step instanceof MembershipStep.Replace replace
+                            && replace.leaving().equals(node))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean addsWitness(MembershipStep step) {
