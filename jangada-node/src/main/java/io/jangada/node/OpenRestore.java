@@ -28,7 +28,7 @@ final class OpenRestore {
     private static final Logger LOG = LoggerFactory.getLogger(OpenRestore.class);
 
     /** The number of pieces that may wait for a majority or for this node's disk. It bounds the memory. */
-    private static final int WINDOW = 16;
+    static final int WINDOW = 8;
 
     private enum Step {
         RESERVE("waited for its start"),

@@ -1,7 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.api.error.RaftException;
-import io.jangada.core.config.Limits;
+import io.jangada.core.model.Entry;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +25,11 @@ final class RestoreIntake {
         this.loop = loop;
         this.applier = applier;
         this.inbox = inbox;
-        Limits limits = config.raft().limits();
-        int entryBytes = Math.max(limits.maxAppendBytes(), limits.maxCommandBytes());
-        this.pieceBytes =
-                Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, entryBytes - LoggedBackup.MAX_HEADER_BYTES));
+        // The uncommitted pieces and the entry that cancels them fit into one append. A follower whose disk the backup
+        // has filled accepts only that append.
+        int entryBytes = config.raft().limits().maxAppendBytes() / (OpenRestore.WINDOW + 1);
+        int contentBytes = entryBytes - Entry.weightOf(LoggedBackup.MAX_HEADER_BYTES);
+        this.pieceBytes = Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, contentBytes));
         this.holdNanos = Math.min(
                 config.raft().timing().electionTimeoutMaxNanos(),
                 TimeUnit.NANOSECONDS.convert(config.requestTimeout()) / 2);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.api.StorageSpace;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
@@ -17,6 +18,7 @@ import io.jangada.core.message.AppendRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SpaceLevel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -329,6 +331,34 @@ class RestoreTest {
 
         assertThat(restore.future()).isNotDone();
         assertThat(pieces).hasValueBetween(2, 20);
+    }
+
+    @Test
+    void aBackupThatFillsTheDisksOfTheFollowersDoesNotBlockTheLog() {
+        group.storages.values().forEach(disk -> disk.space = new StorageSpace("/", 9_000, 1_000, SpaceLevel.AMPLE));
+        List.copyOf(group.nodes.keySet()).forEach(group::restart);
+        leader = group.elect();
+        Backup endless = maxBytes -> new Backup.Piece("", new byte[maxBytes]);
+        Restore restore = leader.restore(endless, reads::add, Duration.ofSeconds(10));
+        read(2);
+        group.storages.forEach((id, disk) -> {
+            if (!id.equals(id(leader))) {
+                disk.space = new StorageSpace("/", 400, 1_000, SpaceLevel.EXHAUSTED);
+            }
+        });
+        group.pass(3_000);
+        while (!reads.isEmpty()) {
+            read(1);
+        }
+        assertThat(leader.status().raft().commitIndex())
+                .isLessThan(leader.status().raft().lastIndex());
+        group.pass(15_000);
+
+        CompletableFuture<String> next = leader.propose(bytes("delete"));
+        group.pass(1_000);
+
+        assertThat(failureOf(restore.future())).isInstanceOf(SnapshotFailedException.class);
+        assertThat(next).isCompletedWithValue("delete#2");
     }
 
     @Test

@@ -25,6 +25,17 @@ final class SessionStateMachineTest {
     }
 
     @Test
+    void aNewSessionReplacesOneWithItsIndexFromTheBackupOfAnotherGroup() {
+        long session = replica.open(T);
+        replica.send(session, 1, 0, T);
+
+        replica.machine.apply(session, 1, SessionCommand.open(T));
+
+        assertThat(replica.machine.sessionCount()).isEqualTo(1);
+        assertThat(replica.machine.resultBytes()).isZero();
+    }
+
+    @Test
     void aRepeatedCommandGetsTheFirstResult() {
         long session = replica.open(T);
         assertThat(replica.send(session, 1, 0, T)).isEqualTo(new SessionReply.Done<>("s2c1#1", false));

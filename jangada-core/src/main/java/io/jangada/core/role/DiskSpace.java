@@ -5,6 +5,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.Event;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -15,6 +16,8 @@ import java.util.function.Predicate;
  *       snapshot always fit.
  *   <li>A follower accepts entries for longer. Then it ignores appends with commands, as if they were lost, and the
  *       leader repeats them until there is space.
+ *   <li>A follower treats the pieces of a backup like commands, but accepts the append that ends a restore. Only after
+ *       that append can it remove the pieces from its log.
  *   <li>Both accept commands that free space until the disk is full. Otherwise no client could free any.
  * </ul>
  */
@@ -60,7 +63,7 @@ final class DiskSpace {
      * after a response, the leader would send all the commands again at once.
      */
     boolean ignores(AppendCheck check, long nowNanos) {
-        if (level != SpaceLevel.EXHAUSTED) {
+        if (level != SpaceLevel.EXHAUSTED || (!full && endsRestore(check.fresh()))) {
             return false;
         }
         for (Entry entry : check.fresh()) {
@@ -72,6 +75,15 @@ final class DiskSpace {
             }
         }
         return check.fresh().isEmpty() && ignoredCommands && nowNanos - ignoredAtNanos < pauseNanos;
+    }
+
+    private static boolean endsRestore(List<Entry> entries) {
+        for (int i = 1; i < entries.size(); i++) {
+            if (entries.get(i - 1).type() == EntryType.RESTORE && entries.get(i).type() != EntryType.RESTORE) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void setPauseNanos(long value) {
