@@ -50,16 +50,21 @@ public final class LeasePromises {
                 || (message instanceof VoteResponse vote
                         && vote.granted()
                         && !transfers.contains(new Request(vote.to(), vote.term())))) {
-            requireFree(message, nowNanos);
+            requireFree(message.from(), message, nowNanos);
         }
     }
 
-    private void requireFree(Message message, long nowNanos) {
-        long until = boundUntilNanos.getOrDefault(message.from(), Long.MIN_VALUE);
+    /** Checks a node that leads at this time, although no leader has asked it to take over. */
+    public void leadsUnasked(NodeId node, long nowNanos) {
+        requireFree(node, "its own election", nowNanos);
+    }
+
+    private void requireFree(NodeId node, Object action, long nowNanos) {
+        long until = boundUntilNanos.getOrDefault(node, Long.MIN_VALUE);
         if (nowNanos < until) {
             throw new SafetyViolation(
                     "LeasePromises",
-                    "node " + message.from() + " sends " + message + " " + (until - nowNanos) / 1_000
+                    "node " + node + " performs " + action + " " + (until - nowNanos) / 1_000
                             + " µs before the end of a lease that its answer to a heartbeat may have begun");
         }
     }

@@ -39,7 +39,7 @@ public final class SafetyChecks {
     private final PromiseDurability promiseDurability = new PromiseDurability();
     private final LogMatching logMatching = new LogMatching();
     private final CommittedLedger ledger = new CommittedLedger();
-    private final LeaderCompleteness leaderCompleteness = new LeaderCompleteness();
+    private final FollowerCommits followerCommits = new FollowerCommits();
     private final StateMachineSafety stateMachineSafety = new StateMachineSafety();
     private final MonotonicProgress monotonicProgress = new MonotonicProgress();
     private final ClientPromises clientPromises = new ClientPromises();
@@ -102,6 +102,7 @@ public final class SafetyChecks {
             monotonicProgress.started(node, state.hardState().term());
             memberships.started(node);
             freshReads.started(node);
+            followerCommits.started(node, lost);
         });
     }
 
@@ -195,12 +196,20 @@ public final class SafetyChecks {
         });
     }
 
+    /** Records that a message reaches its receiver. */
+    public void received(Message message) {
+        followerCommits.received(message);
+    }
+
     /** Records the status of a node after a turn of its loop. */
     public void observed(RaftStatus status, long applied) {
         check(() -> {
             monotonicProgress.observed(status, applied);
             RaftStatus before = memberships.shownBy(status.self());
             List<Membership> inForce = memberships.observed(status);
+            if (before != null) {
+                followerCommits.observed(before, status, disk(status.self()));
+            }
             if (status.commitIndex() > ledger.last()) {
                 long known = ledger.last();
                 ledger.committed(status.commitIndex(), status.term(), allDisks(), inForce);
@@ -233,7 +242,7 @@ public final class SafetyChecks {
 
     private void leads(NodeId node, long term) {
         if (electionSafety.leads(node, term)) {
-            leaderCompleteness.elected(disk(node), term, ledger);
+            new LeaderCompleteness().elected(disk(node), term, ledger);
         }
     }
 

@@ -29,6 +29,18 @@ public interface Faults {
      */
     default void closing(long number, String file) throws IOException {}
 
+    /**
+     * Returns faults that fail all operations after the one with this number, because the power fails. The bytes of an
+     * interrupted force stay unsynced, so {@link SimDisk#crash} decides which of them survive.
+     */
+    static Faults powerFailureAfter(long last) {
+        return (operation, number, file) -> {
+            if (number > last) {
+                throw new PowerFailure("the power fails in operation " + number + ", " + operation + " of " + file);
+            }
+        };
+    }
+
     /** Returns faults that fail the operations with these numbers. */
     static Faults at(LongPredicate numbers) {
         return (operation, number, file) -> {

@@ -442,7 +442,9 @@ public final class SimDisk implements Disk {
                 try {
                     startOperation(DiskOperation.FORCE, name);
                 } catch (IOException e) {
-                    forced.failForce(failedForce);
+                    if (!(e instanceof PowerFailure)) {
+                        forced.failForce(failedForce);
+                    }
                     throw e;
                 }
                 surface.force(name, forced, live);

@@ -8,19 +8,25 @@ import java.util.TreeSet;
 
 /**
  * The phase in which only a random majority of healthy voters runs, without a node to spare. It must elect a leader and
- * execute commands. Its nodes do not restart if they are running.
+ * execute commands. Its nodes do not restart if they are running. With {@link Fault#CRASH_ALL_IN_WRITE}, the majority
+ * then loses power during a write, and must recover without the others.
  */
 final class BareMajority implements Ending.Phase {
+    private static final int MAX_GOAL_ENTRIES = 70;
+
     private final SimWorld world;
     private final List<SimNode> nodes;
     private final SimClients clients;
     private final FurtherGroups furtherGroups;
     private final Quorums quorums;
     private final SimRandom chance;
-    private final Probes probes;
+    private Probes probes;
     private final Set<NodeId> chosen = new TreeSet<>();
     /** The commit index that the majority must reach. */
     private final long goalIndex;
+
+    private int powerFailuresLeft;
+    private boolean powerFails;
 
     BareMajority(SimWorld world, List<SimNode> nodes, SimClients clients, FurtherGroups furtherGroups) {
         this.world = world;
@@ -31,9 +37,11 @@ final class BareMajority implements Ending.Phase {
         this.chance = world.chance().fork("bare majority");
         this.probes = new Probes(world, clients);
         Operations operations = world.plan().operations();
-        // So that the absent members need a snapshot when they return.
+        // So that the absent members need a snapshot, and a witness must keep entries for them.
         long compacted = operations.snapshotEntries() + operations.snapshots().trailingEntries();
-        this.goalIndex = world.checks().committed() + (operations.has(Activity.SLOW_SNAPSHOTS) ? compacted : 1);
+        boolean compacts = operations.has(Activity.SLOW_SNAPSHOTS) || operations.has(Activity.WITNESSES);
+        this.goalIndex = world.checks().committed() + (compacts && compacted <= MAX_GOAL_ENTRIES ? compacted : 1);
+        this.powerFailuresLeft = world.plan().has(Fault.CRASH_ALL_IN_WRITE) ? (int) chance.between(1, 3) : 0;
     }
 
     @Override
@@ -88,14 +96,33 @@ final class BareMajority implements Ending.Phase {
         if (world.plan().has(Activity.HOSTS) && nodes.stream().noneMatch(SimNode::leads)) {
             return "the healthy majority " + chosen + " elects no leader";
         }
-        if (!probes.haveExecuted(running) || world.checks().committed() < goalIndex) {
+        if (powerFails || !probes.haveExecuted(running) || world.checks().committed() < goalIndex) {
             return "the healthy majority " + chosen + " does not execute commands";
+        }
+        if (powerFailuresLeft > 0) {
+            powerFailuresLeft--;
+            losePower();
+            return "the power fails";
         }
         String reason = furtherGroups.reasonToWait();
         if (reason.isEmpty()) {
             world.stats().deed(Deed.BARE_MAJORITY_SERVED);
         }
         return reason;
+    }
+
+    private void losePower() {
+        powerFails = true;
+        List<SimNode> running = nodes.stream().filter(SimNode::isUp).toList();
+        FaultInjector.queueWrites(running, clients);
+        world.scheduler().after(world.plan().timing().heartbeatIntervalNanos(), () -> {
+            world.stats().fault(Fault.CRASH_ALL_IN_WRITE);
+            running.forEach(SimNode::crashBeforeSync);
+            running.forEach(clients::lost);
+            running.forEach(SimNode::restart);
+            probes = new Probes(world, clients);
+            powerFails = false;
+        });
     }
 
     @Override

@@ -370,14 +370,19 @@ final class FaultInjector {
 
     /** Lets writes queue up on all nodes. Then the power fails between the write and its sync. */
     private void crashAllInWrite() {
-        nodes.forEach(node -> node.holdJournal(true));
-        nodes.stream().filter(SimNode::leads).forEach(clients::probe);
+        queueWrites(nodes, clients);
         world.scheduler().after(shortDuration(), () -> {
             if (!stopped) {
-                crashAll(Fault.CRASH_ALL_IN_WRITE, node -> node.crashIn(SimProcess.Part.JOURNAL, 1, 1));
+                crashAll(Fault.CRASH_ALL_IN_WRITE, SimNode::crashBeforeSync);
                 nodes.forEach(node -> node.holdJournal(false));
             }
         });
+    }
+
+    /** Stops the journals of these nodes, and proposes a command that they all have to write. */
+    static void queueWrites(List<SimNode> nodes, SimClients clients) {
+        nodes.forEach(node -> node.holdJournal(true));
+        nodes.stream().filter(SimNode::leads).forEach(clients::probe);
     }
 
     private void crashAll(Fault fault, Consumer<SimNode> crash) {
@@ -398,7 +403,7 @@ final class FaultInjector {
         world.stats().fault(Fault.FULL_DISK);
         long reserve = LogOptions.DEFAULT.reserveBytes();
         for (SimNode node : chance.chance(0.3) ? nodes : List.of(victim())) {
-            node.fillDisk(chance.pick(List.of(reserve * 3 / 4, reserve / 4, reserve / 16, chance.between(0, 8 << 10))));
+            node.fillDisk(chance.pick(List.of(reserve * 3 / 4, reserve / 4, reserve / 16, 4L << 10, 0L)));
             world.scheduler().after(duration(), node::freeSpace);
         }
     }

@@ -8,6 +8,7 @@ import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
+import io.jangada.testkit.disk.DiskOperation;
 import io.jangada.testkit.disk.Faults;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.disk.Survival;
@@ -89,18 +90,31 @@ final class NodeDisk {
         return SnapshotFiles.open(log, snapshotOptions);
     }
 
-    /** Leaves only this number of bytes free. If that is less than a few segments, writes can fail. */
+    /**
+     * Leaves only this number of bytes free. If that is less than a few segments, writes can fail. With 0, even writes
+     * into existing files fail, as on a file system that copies on write.
+     */
     void fill(long usableBytes) {
         disk.setCapacity(CAPACITY_BYTES);
         disk.setCapacity(CAPACITY_BYTES - disk.usableBytes() + usableBytes);
+        if (usableBytes == 0) {
+            disk.setFaults(NodeDisk::rejectWrite);
+        }
         filled = true;
         overflowed |= usableBytes < 4L * options.segmentBytes();
+    }
+
+    private static void rejectWrite(DiskOperation operation, long number, String file) throws IOException {
+        if (operation == DiskOperation.WRITE) {
+            throw new IOException("cannot write " + file + ": no space left on device");
+        }
     }
 
     /** Reverts {@link #fill}. Returns whether the disk was filled. */
     boolean free() {
         boolean before = filled;
         if (filled) {
+            disk.setFaults(Faults.NONE);
             disk.setCapacity(CAPACITY_BYTES);
         }
         filled = false;
@@ -119,8 +133,7 @@ final class NodeDisk {
 
     /** Lets all operations fail after this number of further ones, as before a power failure. */
     void failAfter(long operations) {
-        long last = disk.operations() + operations;
-        disk.setFaults(Faults.at(number -> number > last));
+        disk.setFaults(Faults.powerFailureAfter(disk.operations() + operations));
     }
 
     /** Records a completed sync of the log, and whether it had only a checkpoint. */

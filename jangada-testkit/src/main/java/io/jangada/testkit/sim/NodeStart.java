@@ -92,7 +92,7 @@ final class NodeStart {
                                 + recovered.lastIndex());
         boolean gap = !recovered.salvage().isEmpty();
         boolean lacks = gap || !recovered.promised().isNothing();
-        if (lacks && !world.plan().decay().isNone()) {
+        if (lacks) {
             world.damagedNodes().foundMissing(id);
             world.stats().harm(gap ? Harm.GAP : Harm.LOST_END, 1);
             world.trace()

@@ -43,9 +43,8 @@ public record Operations(
         return switch (activity) {
             case BARE_MAJORITY -> 0.5;
             case WITNESSES -> 0.3;
-            case NEVER_LEADS, SLOW_SNAPSHOTS -> 0;
-            case MIXED_VERSIONS -> 0.2;
-            case NO_FORWARDING -> 0.12;
+            case NEVER_LEADS, MIXED_VERSIONS -> 0.2;
+            case NO_FORWARDING, SLOW_SNAPSHOTS -> 0.12;
             default -> usual;
         };
     }

@@ -11,7 +11,9 @@ import io.jangada.core.model.NodeId;
 import io.jangada.node.SharedTransport;
 import io.jangada.testkit.check.LeasePromises;
 import io.jangada.testkit.check.SafetyViolation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,9 @@ final class SimNetwork {
     private static final long NOTICE_DELAY_NANOS = 2_000_000;
 
     private static final double FULL_QUEUE_PROBABILITY = 0.02;
+    private static final int LATEST_MESSAGES = 3;
+
+    private record Sent(Message message, int connection) {}
 
     private static final class Link {
         boolean cut;
@@ -38,8 +43,8 @@ final class SimNetwork {
         /** Sends the commit notice that waits for the next message. */
         @Nullable
         Runnable notice;
-        /** The latest message of each type. */
-        final Map<Class<?>, Message> latest = new HashMap<>();
+        /** The latest messages of each type, oldest first. */
+        final Map<Class<?>, Deque<Sent>> latest = new HashMap<>();
     }
 
     private final SimWorld world;
@@ -99,6 +104,17 @@ final class SimNetwork {
         }
         world.stats().deed(Deed.WIPED_REFUSED);
         return false;
+    }
+
+    /**
+     * Checks a node that is elected without having heard a leader since its start. An only voter needs no message for
+     * that.
+     */
+    void electedAfterStart(NodeId node) {
+        if (world.plan().has(Activity.LEASE_READS)) {
+            world.checks()
+                    .check(() -> leases.leadsUnasked(node, world.scheduler().now()));
+        }
     }
 
     /** Removes a stopped node. It no longer receives messages. */
@@ -235,21 +251,36 @@ final class SimNetwork {
     }
 
     /**
-     * Lets a copy of the last message of an earlier term arrive just before the first one of its type in a later term.
-     * The sender may then mistake the response to the copy for the one that it awaits.
+     * Lets copies of the last messages arrive when they are most easily mistaken for current ones: just before the
+     * first message of their type in a later term, or just after the first one on a later connection.
      */
-    private void strayAcrossTerms(GroupId group, Message message, Link link) {
-        Message previous = link.latest.put(message.getClass(), message);
-        if (previous != null && previous.term() < message.term() && chance.chance(0.7)) {
-            world.stats().fault(Fault.STRAY);
-            travel(group, previous, link);
+    private void strayAtChanges(GroupId group, Message message, Link link) {
+        Deque<Sent> latest = link.latest.computeIfAbsent(message.getClass(), type -> new ArrayDeque<>());
+        while (!latest.isEmpty()) {
+            Sent previous = latest.getFirst();
+            boolean earlierTerm = previous.message().term() < message.term();
+            if (!earlierTerm && previous.connection() == link.connection) {
+                break;
+            }
+            latest.removeFirst();
+            if (earlierTerm && chance.chance(0.7)) {
+                world.stats().fault(Fault.STRAY);
+                travel(group, previous.message(), link);
+            } else if (!earlierTerm && chance.chance(0.3)) {
+                world.stats().fault(Fault.STRAY);
+                world.scheduler().after(3 * delay(), () -> arrive(group, previous.message(), link));
+            }
         }
+        if (latest.size() == LATEST_MESSAGES) {
+            latest.removeFirst();
+        }
+        latest.addLast(new Sent(message, link.connection));
     }
 
     private void transmit(GroupId group, Message message, Link link) {
         FaultPlan.NetworkWeather weather = world.plan().network();
-        if (!calm && weather.strayProbability() > 0 && isChecked(group)) {
-            strayAcrossTerms(group, message, link);
+        if (weather.strayProbability() > 0 && isChecked(group)) {
+            strayAtChanges(group, message, link);
         }
         if (link.cut) {
             return;
@@ -307,6 +338,9 @@ final class SimNetwork {
                     .report(new SafetyViolation(
                             "Compatibility",
                             "node " + message.to() + " has the version " + version + ", which cannot read " + message));
+        }
+        if (isChecked(group)) {
+            world.checks().received(message);
         }
         receiver.receive(message);
     }

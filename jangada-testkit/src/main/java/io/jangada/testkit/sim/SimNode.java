@@ -210,6 +210,11 @@ final class SimNode {
         crash(true);
     }
 
+    /** Simulates a power failure between the next write of the log and its sync. */
+    void crashBeforeSync() {
+        crashIn(SimProcess.Part.JOURNAL, 1, 1);
+    }
+
     /** Stops or continues the writes of the log. The other parts of the process keep running. */
     void holdJournal(boolean held) {
         if (runners != null) {
@@ -299,6 +304,11 @@ final class SimNode {
         if (status.health() != Health.RUNNING) {
             stopped(status);
             return;
+        }
+        if (status.raft().leads()
+                && !watch.knewLeader()
+                && status.raft().currentMembership().voters().size() == 1) {
+            network.electedAfterStart(id);
         }
         if (watch.observe(status)) {
             world.criticalMoments().report(this);

@@ -149,6 +149,16 @@ class SimDiskTest {
     }
 
     @Test
+    void theBytesOfAForceThatAPowerFailureInterruptsCanSurvive() throws IOException {
+        DiskFile file = file("a", 1);
+        put(file, 0, 9);
+        disk.setFaults(Faults.powerFailureAfter(disk.operations()));
+        assertThatThrownBy(() -> file.force(false)).hasMessageContaining("the power fails");
+        disk.crash(Survival.EVERYTHING);
+        assertThat(sector("a", 0)).isEqualTo(filled(9));
+    }
+
+    @Test
     void theBytesOfAFailedForceAreNeverWritten() throws IOException {
         for (FailedForce how : FailedForce.values()) {
             String name = how.name();

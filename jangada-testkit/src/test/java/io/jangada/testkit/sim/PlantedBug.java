@@ -2,7 +2,10 @@ package io.jangada.testkit.sim;
 
 import java.util.List;
 
-/** Bugs to inject into a node. The simulator must detect each one with one of the given checkers. */
+/**
+ * Bugs to inject into a node. The simulator must detect each one with one of the given checkers. A bug is either a file
+ * of source changes in {@code sim-bugs} or a wrapper in {@link PlantedBugFactory}.
+ */
 enum PlantedBug {
     /** The disk reports success for a sync without writing. */
     SYNC_THAT_DOES_NOTHING("PromiseDurability", "CommittedIsDurable"),
@@ -66,6 +69,24 @@ enum PlantedBug {
     HOST_THAT_KEEPS_CONTACT("Liveness"),
     /** A host does not report a new node to the host of its idle leader. */
     WAITING_NODE_NOT_REPORTED("Liveness"),
+    /** A write that a power failure has interrupted counts as acknowledged in votes. */
+    TORN_WRITE_COUNTED_AS_ACKNOWLEDGED("Liveness"),
+    /** A member with the priority {@code NEVER_LEADS} does not stand for election, even with the longest log. */
+    NEVER_LEADS_NEVER_STANDS("Liveness"),
+    /** After a late append, a witness compacts entries that a full voter lacks. */
+    WITNESS_COMPACTS_ON_ANY_OFFER("WitnessRetention"),
+    /** A leader compacts its log past the snapshot that it is sending. */
+    LOG_COMPACTED_DURING_A_TRANSFER("Liveness"),
+    /** A heartbeat commits entries of a damaged log that the follower has not compared with the leader's. */
+    HEARTBEAT_COMMITS_A_REPAIRED_LOG("FollowerCommits", "StateMachineSafety"),
+    /** The only voter leads right after its restart, during the lease of the previous leader. */
+    ONLY_VOTER_IGNORES_A_LEASE("LeasePromises", "LeadershipConfirmed", "FreshReads", "Linearizability"),
+    /** A leader accepts a request again after it has forgotten the run of its sender. */
+    CLOSED_RUN_FORGOTTEN("ClientPromises"),
+    /** A leader commits an entry of an earlier term by counting its copies. */
+    OLD_TERM_COMMITTED_BY_COUNTING("CommittedByOwnTerm"),
+    /** A group gets an identity although a member cannot read it. */
+    IDENTITY_SENT_TO_AN_OLD_VERSION("Compatibility"),
     /** Vote requests are lost, so no leader is elected. */
     NO_ELECTIONS("Liveness");
 
@@ -87,13 +108,30 @@ enum PlantedBug {
             case WAITING_NODE_NOT_REPORTED ->
                 plan.has(Activity.HOSTS) && plan.operations().spares() > 0;
             case COMMAND_TAKEN_AGAIN -> plan.has(Fault.DUPLICATE);
+            case TORN_WRITE_COUNTED_AS_ACKNOWLEDGED -> plan.has(Fault.CRASH_ALL_IN_WRITE);
+            case NEVER_LEADS_NEVER_STANDS -> plan.has(Activity.NEVER_LEADS) && plan.has(Activity.BARE_MAJORITY);
+            case WITNESS_COMPACTS_ON_ANY_OFFER ->
+                plan.has(Activity.WITNESSES)
+                        && plan.has(Activity.SNAPSHOTS)
+                        && plan.has(Fault.STRAY)
+                        && plan.has(Fault.CRASH_ALL_IN_WRITE)
+                        && plan.nodes() > 2;
+            case LOG_COMPACTED_DURING_A_TRANSFER -> plan.has(Activity.SLOW_SNAPSHOTS);
+            case ONLY_VOTER_IGNORES_A_LEASE ->
+                plan.has(Activity.LEASE_READS)
+                        && plan.has(Activity.CHANGES)
+                        && plan.has(Fault.CRASH_LOOP)
+                        && plan.nodes() <= 2;
+            case CLOSED_RUN_FORGOTTEN -> plan.has(Fault.STRAY) && plan.has(Fault.CRASH_LOOP) && plan.nodes() > 2;
+            case IDENTITY_SENT_TO_AN_OLD_VERSION -> plan.has(Activity.MIXED_VERSIONS);
             default -> true;
         };
     }
 
     /** Returns the plan of this seed for this bug. */
     FaultPlan plan(long seed) {
-        boolean damage = this == DAMAGE_CUT_SILENTLY || this == PROMISES_FORGOTTEN;
+        boolean damage =
+                this == DAMAGE_CUT_SILENTLY || this == PROMISES_FORGOTTEN || this == HEARTBEAT_COMMITS_A_REPAIRED_LOG;
         return damage ? FaultPlan.decaying(seed) : FaultPlan.of(seed);
     }
 

@@ -12,8 +12,10 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.Promised;
+import io.jangada.core.model.Salvage;
 import io.jangada.core.step.WriteBatch;
 import java.io.IOException;
 import java.util.HashMap;
@@ -40,6 +42,8 @@ final class PlantedBugFactory implements SimProcess.Factory {
             case VOTE_NOT_WRITTEN -> real(machine.withStorage(new NoHardStateStorage(storage)));
             case DAMAGE_CUT_SILENTLY -> real(machine.withStorage(new SilentDamageStorage(storage, false)));
             case PROMISES_FORGOTTEN -> real(machine.withStorage(new SilentDamageStorage(storage, true)));
+            case TORN_WRITE_COUNTED_AS_ACKNOWLEDGED -> real(machine.withStorage(new OverpromisingStorage(storage)));
+            case NEVER_LEADS_NEVER_STANDS -> real(machine.withTransport(new SilentVoterTransport(machine.transport())));
             case AMNESIA_AFTER_RESTART -> real(machine.withStorage(new EmptyAfterRestartStorage(storage)));
             case REFUSAL_COUNTED_AS_VOTE -> receiving(machine, PlantedBugFactory::asVote);
             case REFUSAL_COUNTED_AS_MATCH -> receiving(machine, PlantedBugFactory::asMatch);
@@ -66,6 +70,7 @@ final class PlantedBugFactory implements SimProcess.Factory {
                     PROPOSED_TWICE,
                     LEASE_WITHOUT_END,
                     BOUNDED_READ_WITHOUT_BOUND -> new WrongAnswersProcess(real(machine), bug);
+            default -> throw new IllegalArgumentException(bug + " has neither a wrapper nor a file in sim-bugs");
         };
     }
 
@@ -216,6 +221,32 @@ final class PlantedBugFactory implements SimProcess.Factory {
         }
     }
 
+    /** A log that reports the end of an unfinished write as certainly durable. */
+    private static final class OverpromisingStorage extends StorageWrapper {
+        OverpromisingStorage(Storage real) {
+            super(real);
+        }
+
+        @Override
+        public LogState recovered() {
+            LogState found = super.recovered();
+            LogPosition end = found.promised().possible();
+            return withDamage(found, new Promised(end, end), found.salvage());
+        }
+    }
+
+    private static LogState withDamage(LogState found, Promised promised, List<Salvage> salvage) {
+        return new LogState(
+                found.hardState(),
+                found.firstIndex(),
+                found.lastIndex(),
+                found.prevTerm(),
+                found.terms(),
+                found.memberships(),
+                promised,
+                salvage);
+    }
+
     /** A log that does not report its missing entries, and optionally not the intact ones after gaps. */
     private static final class SilentDamageStorage extends StorageWrapper {
         private final boolean keepsSalvage;
@@ -228,15 +259,7 @@ final class PlantedBugFactory implements SimProcess.Factory {
         @Override
         public LogState recovered() {
             LogState found = super.recovered();
-            return new LogState(
-                    found.hardState(),
-                    found.firstIndex(),
-                    found.lastIndex(),
-                    found.prevTerm(),
-                    found.terms(),
-                    found.memberships(),
-                    Promised.NOTHING,
-                    keepsSalvage ? found.salvage() : List.of());
+            return withDamage(found, Promised.NOTHING, keepsSalvage ? found.salvage() : List.of());
         }
     }
 }

@@ -2,37 +2,25 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.testkit.check.SafetyViolation;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /** Tests the checkers of the simulator: each injected bug must be found within a limited number of seeds. */
 class PlantedBugsTest {
-    private static final int SEEDS = 200;
-
+    /** {@code -Dbug} selects bugs by a regular expression, and {@code -Dbug.from} sets the first seed. */
     @TestFactory
     Stream<DynamicTest> everyPlantedBugIsFound() {
-        return Stream.of(PlantedBug.values()).map(bug -> DynamicTest.dynamicTest(bug.name(), () -> find(bug)));
+        return Stream.of(PlantedBug.values())
+                .filter(bug -> bug.name().matches(System.getProperty("bug", ".*")))
+                .map(bug -> DynamicTest.dynamicTest(bug.name(), () -> find(bug)));
     }
 
     private static void find(PlantedBug bug) {
-        int plans = 0;
-        for (long seed = 1; plans < SEEDS; seed++) {
-            FaultPlan plan = bug.plan(seed);
-            if (!bug.canShow(plan)) {
-                continue;
-            }
-            plans++;
-            SafetyViolation violation =
-                    Simulation.run(seed, plan, new PlantedBugFactory(bug)).violation();
-            if (violation != null) {
-                System.out.println("planted bug " + bug + " found at seed " + seed + ", plan " + plans + ", by "
-                        + violation.promise());
-                assertThat(bug.expected()).as(violation::toString).contains(violation.promise());
-                return;
-            }
-        }
-        throw new AssertionError("the planted bug " + bug + " was not found in " + SEEDS + " plans");
+        String violation = BugSearch.find(bug);
+        assertThat(violation)
+                .as("the violation that %d runs with %s show", BugSearch.RUNS, bug)
+                .isNotEmpty();
+        assertThat(bug.expected()).as(violation).anyMatch(violation::startsWith);
     }
 }

@@ -78,7 +78,6 @@ class SimPartsTest {
     void everySeedDrawsAValidPlanAndAllTogetherEveryFault() {
         Set<Fault> seen = EnumSet.noneOf(Fault.class);
         Set<Activity> done = EnumSet.noneOf(Activity.class);
-        done.addAll(Set.of(Activity.NEVER_LEADS, Activity.SLOW_SNAPSHOTS));
         int calm = 0;
         for (long seed = 0; seed < 2_000; seed++) {
             FaultPlan plan = FaultPlan.draw(new SimRandom(seed));

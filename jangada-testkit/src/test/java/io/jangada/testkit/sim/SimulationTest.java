@@ -93,7 +93,7 @@ class SimulationTest {
         }
         for (Deed deed : Deed.values()) {
             long least = stats.runs() / rarity(deed);
-            if (!EXCUSES.contains(deed) && deed != Deed.NEVER_LEADS_ELECTED && deed != Deed.STOPPED_BY_FULL_DISK) {
+            if (!EXCUSES.contains(deed)) {
                 assertThat(stats.count(deed))
                         .as("how often %s was achieved", deed)
                         .isGreaterThan(least);

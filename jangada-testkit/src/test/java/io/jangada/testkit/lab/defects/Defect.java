@@ -1,10 +1,6 @@
 package io.jangada.testkit.lab.defects;
 
 import io.jangada.testkit.lab.LabMode;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -89,15 +85,7 @@ enum Defect {
 
     /** Returns all changes. */
     List<Edit> edits() {
-        String file = "/lab-defects/" + name() + ".edits";
-        try (InputStream text = Defect.class.getResourceAsStream(file)) {
-            if (text == null) {
-                throw new IllegalStateException("cannot find " + file + " on the class path");
-            }
-            return Edit.parse(file, new String(text.readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Edit.load("/lab-defects/" + name() + ".edits");
     }
 
     /** Returns the changes that are needed to detect the defect, without the defect itself. */

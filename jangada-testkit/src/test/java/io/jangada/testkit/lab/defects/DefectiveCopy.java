@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Loads a copy of our classes in which some source files are changed and compiled again. The copy shares no state with
  * the original classes.
  */
-final class DefectiveCopy extends ClassLoader {
+public final class DefectiveCopy extends ClassLoader {
     private static final String OURS = "io.jangada.";
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path TARGET = Path.of("target", "defects");
@@ -37,6 +37,11 @@ final class DefectiveCopy extends ClassLoader {
     private DefectiveCopy(Path classes) {
         super(DefectiveCopy.class.getClassLoader());
         this.classes = classes;
+    }
+
+    /** Creates a copy with the changes in this resource, whose format {@link Edit#parse} defines. */
+    public static DefectiveCopy of(String name, String resource) {
+        return of(name, Edit.load(resource));
     }
 
     /** Creates a copy with these changes, compiled in a folder with this name. */
@@ -130,6 +135,17 @@ final class DefectiveCopy extends ClassLoader {
         }
         try (InputStream original = getParent().getResourceAsStream(path)) {
             return original == null ? null : original.readAllBytes();
+        }
+    }
+
+    /** Calls a static method of the copy of this class, and returns its result. */
+    public String call(Class<?> type, String method, String argument) {
+        try {
+            Method called = Class.forName(type.getName(), true, this).getDeclaredMethod(method, String.class);
+            called.setAccessible(true);
+            return String.valueOf(called.invoke(null, argument));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot call " + method + " in the copy", e);
         }
     }
 

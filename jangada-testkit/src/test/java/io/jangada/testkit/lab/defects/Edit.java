@@ -1,5 +1,9 @@
 package io.jangada.testkit.lab.defects;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,10 +28,22 @@ record Edit(Part part, String file, String before, String after) {
         DEFECT
     }
 
+    /** Parses this resource. */
+    static List<Edit> load(String file) {
+        try (InputStream text = Edit.class.getResourceAsStream(file)) {
+            if (text == null) {
+                throw new IllegalStateException("cannot find " + file + " on the class path");
+            }
+            return Edit.parse(file, new String(text.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /**
-     * Parses a file of {@code lab-defects}. Each change begins with {@code @@ frame FILE} or {@code @@ defect FILE}.
-     * The lines that follow are kept (space), removed ({@code -}) or added ({@code +}), as in a patch. The text before
-     * the first change is a description.
+     * Parses a file of changes. Each change begins with {@code @@ frame FILE} or {@code @@ defect FILE}. The lines that
+     * follow are kept (space), removed ({@code -}) or added ({@code +}), as in a patch. The text before the first
+     * change is a description.
      */
     static List<Edit> parse(String name, String text) {
         List<Edit> edits = new ArrayList<>();
@@ -74,7 +90,7 @@ record Edit(Part part, String file, String before, String after) {
         if (at < 0 || source.indexOf(before, at + 1) >= 0) {
             throw new IllegalArgumentException((at < 0 ? "not found in " : "found more than once in ") + file
                     + ":\n" + before
-                    + "The code has changed: adapt the .edits file, then run DefectSearchTest to find a seed");
+                    + "The code has changed: adapt the .edits file. For a lab, find a seed with DefectSearchTest");
         }
         return source.substring(0, at) + after + source.substring(at + before.length());
     }
