@@ -122,6 +122,21 @@ class OldMembershipsTest {
     }
 
     @Test
+    void anAdditionThatIsLostWithItsLeaderIsNoRemoval() {
+        NodeId leads = leader.status().raft().self();
+        observe(group.add(ADDED));
+        group.lost = message -> message.from().equals(leads) && !message.to().equals(ADDED);
+        MembershipStep step = new MembershipStep.AddLearner(ADDED, MemberInfo.UNKNOWN);
+        CompletableFuture<?> unused = leader.changeMembership(MembershipChange.of(step), Duration.ofSeconds(5));
+        group.pass(5_000);
+        assertThat(group.node(4).status().raft().currentMembership().isMember(ADDED))
+                .isTrue();
+        assertThat(group.elect().status().raft().currentMembership().isMember(ADDED))
+                .isFalse();
+        assertThat(removals).isEmpty();
+    }
+
+    @Test
     void aNodeThatIsRemovedWhileItCatchesUpLearnsItFromTheLeader() {
         long before = leader.status().raft().membership().index();
         add();

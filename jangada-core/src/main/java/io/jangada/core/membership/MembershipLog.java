@@ -3,6 +3,7 @@ package io.jangada.core.membership;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,19 @@ public final class MembershipLog {
             found--;
         }
         return memberships.get(found);
+    }
+
+    /**
+     * Returns the index of the latest committed membership that has this node, or -1 if none is known. A leader appends
+     * a membership only after the previous one is committed.
+     */
+    public long lastCommittedWith(NodeId node, long commitIndex) {
+        long found = -1;
+        for (MembershipAt at : memberships) {
+            boolean committed = at.index() <= commitIndex || at.index() < latest().index();
+            found = committed && at.membership().isMember(node) ? at.index() : found;
+        }
+        return found;
     }
 
     public void append(MembershipAt at) {

@@ -19,8 +19,8 @@ import io.jangada.core.model.NodeId;
  * <ol>
  *   <li>It saw its removal. The leader that appended the membership was replicating to this node before it committed
  *       that entry, so the entry is not older than the addition of this node.
- *   <li>A member reports a committed membership that lacks this node and is later than its addition. Leaders send
- *       nothing to former members, so a node without a leader asks for this once per second.
+ *   <li>A member reports a committed membership that lacks this node and is later than its committed addition. Leaders
+ *       send nothing to former members, so a node without a leader asks for this once per second.
  * </ol>
  *
  * Question and answer change no term, vote or entry.
@@ -147,16 +147,19 @@ final class RemovalCheck {
         }
     }
 
+    /** A leader also reports whether its log shows that the node was a member. */
     private void answer(NodeId node) {
         if (isCommittedWithout(node)) {
             boolean leads = transitions.role() instanceof Leader;
+            ChangeRefusal reason =
+                    lastCommittedWith(node) >= 0 ? ChangeRefusal.NOT_A_MEMBER : ChangeRefusal.NOTHING_TO_CHANGE;
             context.sendAfterTerm(new ChangeResponse(
                     context.self(),
                     node,
                     context.term(),
                     REQUEST_ID,
                     leads ? ForwardOutcome.REFUSED : ForwardOutcome.NOT_LEADER,
-                    leads ? ChangeRefusal.NOT_A_MEMBER : null,
+                    leads ? reason : null,
                     context.memberships.latest().index()));
         }
     }
@@ -170,7 +173,13 @@ final class RemovalCheck {
             return answer.index() > own.index();
         }
         // This node may still lack the entry that adds it. Only a current leader certainly has that entry.
-        return answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
+        boolean fromLeader = answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
+        // If the entry was lost with its leader, the node waits for the next attempt. Index 0 is from its settings.
+        return fromLeader && (answer.refusal() == ChangeRefusal.NOT_A_MEMBER || lastCommittedWith(context.self()) > 0);
+    }
+
+    private long lastCommittedWith(NodeId node) {
+        return context.memberships.lastCommittedWith(node, context.log.commitIndex());
     }
 
     /** The id alone proves nothing: it can be from the settings, or from an addition before this node existed. */

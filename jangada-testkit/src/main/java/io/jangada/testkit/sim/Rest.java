@@ -142,7 +142,12 @@ final class Rest implements Ending.Phase {
                     && known.isMember(node.id())
                     && known.members().stream().anyMatch(current::isMember)
                     && !world.plan().has(Activity.MIXED_VERSIONS);
-            if (canAsk && world.checks().isCommitted(status.raft().membership())) {
+            // After the leader has compacted its log, only the node itself can know that its addition was committed.
+            boolean knowsAddition = known.infoOf(node.id()).incarnation() != 0
+                    || status.raft().membership().index() <= status.raft().commitIndex();
+            if (canAsk
+                    && knowsAddition
+                    && world.checks().isCommitted(status.raft().membership())) {
                 return "node " + node.id() + " does not report its removal";
             }
         }
