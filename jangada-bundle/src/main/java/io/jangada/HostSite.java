@@ -31,6 +31,15 @@ record HostSite(HostParts host, GroupId group) implements Site {
     }
 
     @Override
+    public boolean hasRunWith(Storage log) throws IOException {
+        boolean known = host.catalog().contains(group);
+        if (known) {
+            host.catalog().admit(group, log.incarnation());
+        }
+        return known;
+    }
+
+    @Override
     public Connection connect(NodeSettings settings, Storage log) throws IOException {
         host.catalog().admit(group, log.incarnation());
         return new Connection(host.transport().forGroup(group), host.catalog().incarnation());

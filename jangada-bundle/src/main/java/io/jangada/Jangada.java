@@ -108,7 +108,8 @@ public final class Jangada<R> {
      * Adds another member of the group with its address, as {@code host:port}. All nodes that start a group must name
      * the same members and addresses.
      *
-     * <p>After the first start, the members in the data folder count. To change them, use
+     * <p>The first start stores the members in the data folder, and later starts use those. Until the group has had a
+     * leader, a later start can correct addresses and add a forgotten peer. For all other changes, use
      * {@link RaftNode#changeMembership}.
      */
     public Jangada<R> peer(NodeId id, String address) {
@@ -132,6 +133,7 @@ public final class Jangada<R> {
     /**
      * Sets the initial membership of the group, the same on all nodes that start it. Use it instead of the members of
      * {@link #self} and {@link #peer} to set more than their addresses. {@link Membership#NONE} equals {@link #join}.
+     * It replaces the members of an earlier start only if the node has not voted or received entries yet.
      */
     public Jangada<R> membership(Membership initial) {
         settings.membership = requireNonNull(initial, "initial");
@@ -290,7 +292,8 @@ public final class Jangada<R> {
 
     /**
      * Replaces the log in the data folder by a custom store, which must implement {@link Storage#incarnation}. Together
-     * with {@link #snapshotStore}, the node needs no {@link #directory}.
+     * with {@link #snapshotStore}, the node needs no {@link #directory}. Without one, the node cannot store its initial
+     * members, so each start must name the same ones.
      */
     public Jangada<R> logStore(StoreFactory<? extends Storage> factory) {
         stores.customLog = requireNonNull(factory, "factory");
@@ -325,7 +328,8 @@ public final class Jangada<R> {
      * wait for a leader; requests do.
      *
      * @throws IOException if the folder or the address cannot be used. The message says why and what to do
-     * @throws IllegalStateException if a required setting is missing
+     * @throws IllegalStateException if a required setting is missing, or if neither the settings nor the data of an
+     *     earlier start name the members
      */
     public RaftNode<R> start() throws IOException {
         return onHost != null

@@ -7,7 +7,6 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
-import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
@@ -15,16 +14,10 @@ import io.jangada.transport.TransportLimits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The settings for the members and the protocol of a node. */
 final class NodeSettings {
-    private static final Logger LOG = LoggerFactory.getLogger(Jangada.class);
-
     /** The address of each member, including this node. */
     final Map<NodeId, String> addresses = new HashMap<>();
 
@@ -67,8 +60,16 @@ final class NodeSettings {
         return TransportLimits.fitting(limits, snapshotLimits);
     }
 
-    NodeConfig nodeConfig(StoreOwner owner, long incarnation) {
-        Membership initial = membership == null ? Membership.ofVoters(members()) : membership;
+    /** Returns whether the settings have more than this node, or an explicit membership. */
+    boolean namesMembers() {
+        return membership != null || addresses.size() > 1;
+    }
+
+    Membership initialMembership() {
+        return membership == null ? Membership.ofVoters(members()) : membership;
+    }
+
+    NodeConfig nodeConfig(StoreOwner owner, Membership initial, long incarnation) {
         RaftConfig raft = new RaftConfig(
                 owner.node(), initial, timing, limits, snapshotLimits, options.withIncarnation(incarnation));
         return NodeConfig.of(raft)
@@ -81,21 +82,10 @@ final class NodeSettings {
      * Returns the members with their addresses. A wildcard address such as 0.0.0.0 is left out, because no other
      * machine can connect to it.
      */
-    private Map<NodeId, MemberInfo> members() {
+    Map<NodeId, MemberInfo> members() {
         Map<NodeId, MemberInfo> infos = new HashMap<>();
         addresses.forEach((node, address) -> infos.put(
                 node, address.matches("(0\\.0\\.0\\.0|\\[::]):.*") ? MemberInfo.UNKNOWN : MemberInfo.at(address)));
         return infos;
-    }
-
-    void warnIfMembersDiffer(MembershipAt inFolder) {
-        Set<NodeId> known = new TreeSet<>(inFolder.membership().members());
-        if (membership == null && inFolder.index() > 0 && !known.equals(addresses.keySet())) {
-            LOG.warn(
-                    "The data folder has the members {}, but self() and peer() name {}. The node uses the members of"
-                            + " the folder. Call changeMembership to change them",
-                    known,
-                    new TreeSet<>(addresses.keySet()));
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.StateMachine;
+import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
 import java.io.IOException;
 import java.util.Set;
@@ -19,15 +20,18 @@ final class NodeStart {
         onFailure.add(services);
         try {
             StoreSettings.Stores opened = stores.open(owner, stateMachine::lastApplied, files);
+            InitialMembers members = new InitialMembers(settings, opened, site);
+            // Before a host lists the group, so that each listed group has its members.
+            Membership initial = members.resolve();
             Site.Connection connection = site.connect(settings, opened.log());
             services.add(connection.transport()::close);
             LocalNode<R> node = LocalNode.assemble(
-                    settings.nodeConfig(owner, connection.incarnation()),
+                    settings.nodeConfig(owner, initial, connection.incarnation()),
                     new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock()),
                     stateMachine,
                     site.newSeed());
             onFailure.add(node::close);
-            settings.warnIfMembersDiffer(node.status().raft().membership());
+            members.warnOfIgnoredSettings(node.status().raft().membership());
             MemberAddresses reached =
                     new MemberAddresses(site.addressReader(), Set.copyOf(settings.addresses.keySet()));
             RunningNode<R> running = new RunningNode<>(node, reached, opened.snapshots(), services, files);

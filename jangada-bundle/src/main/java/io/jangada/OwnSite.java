@@ -40,6 +40,11 @@ record OwnSite(Endpoint endpoint, @Nullable Executor executor) implements Site {
     }
 
     @Override
+    public boolean hasRunWith(Storage log) {
+        return false;
+    }
+
+    @Override
     public Connection connect(NodeSettings settings, Storage log) throws IOException {
         return new Connection(endpoint.open(settings, log.incarnation()), log.incarnation());
     }

@@ -57,7 +57,8 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Returns a builder for the node of a group on this host. Its {@link Jangada#start} creates the group, or continues
-     * with the data that the host has. The builder rejects settings that belong to the host, such as the address.
+     * with the data and the members that the host has. The builder rejects settings that belong to the host, such as
+     * the address.
      *
      * @param group the same on all members; not 0
      */

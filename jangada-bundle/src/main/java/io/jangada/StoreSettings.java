@@ -34,7 +34,9 @@ final class StoreSettings {
 
     private @Nullable StoreFactory<Disk> disk;
 
-    record Stores(Storage log, SnapshotStore snapshots) {}
+    /** The open stores of a node. The folder is null if both stores are custom and no directory is set. */
+    record Stores(
+            Storage log, SnapshotStore snapshots, @Nullable Disk folder) {}
 
     void use(StoreFactory<Disk> source) {
         disk = source;
@@ -55,26 +57,26 @@ final class StoreSettings {
      * @param lastApplied returns the last entry whose effects the state machine has
      */
     Stores open(StoreOwner owner, LongSupplier lastApplied, Resources opened) throws IOException {
+        Disk folder = disk == null ? null : disk.open(owner);
         if (customSnapshots != null) {
-            Storage log = customLog == null ? openFolder(owner, opened) : openCustom(customLog, owner, opened);
+            Storage log = customLog == null ? openFolder(folder, owner, opened) : openCustom(customLog, owner, opened);
             SnapshotStore snapshots =
                     requireNonNull(customSnapshots.open(owner), "The factory of snapshotStore() returned null");
             opened.add(snapshots::close);
-            return new Stores(log, snapshots);
+            return new Stores(log, snapshots, folder);
         }
         // With a custom log, the log in the folder stays empty. It provides the lock and the identity of the folder.
-        SegmentedLog inFolder = openFolder(owner, opened);
+        SegmentedLog inFolder = openFolder(folder, owner, opened);
         Storage log = customLog == null ? inFolder : openCustom(customLog, owner, opened);
         SnapshotStore snapshots = SnapshotFiles.open(inFolder, snapshotOptions, lastApplied.getAsLong());
         opened.add(snapshots::close);
-        return new Stores(log, snapshots);
+        return new Stores(log, snapshots, folder);
     }
 
-    private SegmentedLog openFolder(StoreOwner owner, Resources opened) throws IOException {
-        if (disk == null) {
+    private SegmentedLog openFolder(@Nullable Disk folder, StoreOwner owner, Resources opened) throws IOException {
+        if (folder == null) {
             throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
         }
-        Disk folder = disk.open(owner);
         SegmentedLog log = SegmentedLog.open(folder, new LogIdentity(owner.cluster(), owner.node()), logOptions);
         opened.add(log::close);
         if (customLog != null && log.recovered().hardState().term() > 0) {

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
 import java.nio.charset.StandardCharsets;
@@ -60,6 +61,49 @@ class OtherMembersTest {
                 .singleElement()
                 .asString()
                 .contains("has the members [1], but self() and peer() name [1, 2]");
+    }
+
+    @Test
+    void theWarningNamesAnAddressThatHasNoEffect(@TempDir Path folder) throws Exception {
+        startAndPropose(onNetwork(folder, "first:1"));
+        startAndPropose(onNetwork(folder, "second:1"));
+        assertThat(warnings())
+                .singleElement()
+                .asString()
+                .contains("has the address first:1 for node 1, but the settings have second:1");
+    }
+
+    private static Jangada<String> onNetwork(Path folder, String address) {
+        return Jangada.builder(new Lines())
+                .directory(folder)
+                .network(new LocalNetwork())
+                .self(NodeId.of(1), address);
+    }
+
+    @Test
+    void aNodeWarnsIfItsSettingsLackThePeersOfItsFirstStart(@TempDir Path folder) throws Exception {
+        onNetwork(folder, "n1:1").peer(NodeId.of(2), "n2:1").start().close();
+        onNetwork(folder, "n1:1").start().close();
+        assertThat(warnings())
+                .singleElement()
+                .asString()
+                .contains("has the members [1, 2], but self() and peer() name [1]");
+    }
+
+    @Test
+    void aHostRestartsItsGroupsWithoutAWarning(@TempDir Path folder) throws Exception {
+        try (RaftHost host = RaftHost.builder()
+                .self(NodeId.of(1), "n1:1")
+                .network(new LocalNetwork())
+                .directory(folder)
+                .start()) {
+            host.group(new GroupId(7), new Lines())
+                    .peer(NodeId.of(2), "n2:1")
+                    .start()
+                    .close();
+            host.group(new GroupId(7), new Lines()).start().close();
+        }
+        assertThat(warnings()).isEmpty();
     }
 
     private static void startAndPropose(Jangada<String> builder) throws Exception {

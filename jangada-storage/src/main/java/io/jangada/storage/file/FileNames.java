@@ -23,6 +23,10 @@ public final class FileNames {
     public static final String PART_STAGED = "part.tmp";
     /** A state file from another node until it has arrived completely. */
     public static final String PART_INCOMING = "incoming-part.tmp";
+    /** Contains the initial membership. The builder of a node writes it. */
+    private static final String MEMBERS = "MEMBERS";
+    /** The file with the initial membership until it is complete. */
+    private static final String MEMBERS_STAGED = "MEMBERS.tmp";
     /** Exists in the root of each new ext file system, so also in a freshly mounted volume. */
     private static final String LOST_AND_FOUND = "lost+found";
 
@@ -109,6 +113,8 @@ public final class FileNames {
                                         LOCK,
                                         IDENTITY,
                                         IDENTITY_STAGED,
+                                        MEMBERS,
+                                        MEMBERS_STAGED,
                                         NEXT_SEGMENT,
                                         SNAPSHOT_STAGED,
                                         SNAPSHOT_INCOMING,

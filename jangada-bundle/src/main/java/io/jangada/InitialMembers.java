@@ -1,0 +1,204 @@
+package io.jangada;
+
+import io.jangada.core.model.HardState;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.storage.disk.Disk;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Determines the initial membership of a node, which is in force until its log has a membership.
+ *
+ * <p>The first start stores it, because a restart with fewer peers could otherwise found a second group. Later starts
+ * can correct addresses. Until the node has a term, they can also add peers, or replace the members explicitly with
+ * {@code membership()} or {@code join()}.
+ */
+final class InitialMembers {
+    private static final Logger LOG = LoggerFactory.getLogger(Jangada.class);
+
+    private final NodeSettings settings;
+    private final StoreSettings.Stores stores;
+    private final Site site;
+    private final NodeId self;
+
+    InitialMembers(NodeSettings settings, StoreSettings.Stores stores, Site site) {
+        this.settings = settings;
+        this.stores = stores;
+        this.site = site;
+        this.self = site.owner().node();
+    }
+
+    /**
+     * Returns the initial membership, and stores it if it is new.
+     *
+     * @throws IllegalStateException if the node has run before, but neither its data nor its settings name the members
+     */
+    Membership resolve() throws IOException {
+        boolean hasRun = site.hasRunWith(stores.log());
+        Disk folder = stores.folder();
+        MembersFile file = folder == null ? null : new MembersFile(folder);
+        boolean exists = file != null && file.exists();
+        Membership stored = file != null && exists ? file.read() : null;
+        if (folder != null && exists && stored == null) {
+            LOG.warn(
+                    "The file {} in {} is damaged. The node uses the members in its log or its settings",
+                    MembersFile.NAME,
+                    folder.location());
+        }
+        if (stored == null && !settings.namesMembers()) {
+            Membership logged = inLog();
+            if (logged.isNone()) {
+                requireFirstStart(hasRun || exists);
+            } else if (!logged.members().equals(List.of(self))) {
+                // If a leader truncates the logged membership, this node must not become the only voter.
+                return Membership.NONE;
+            }
+        }
+        Membership initial = stored == null ? settings.initialMembership() : corrected(stored);
+        if (file != null && !initial.equals(stored)) {
+            file.write(initial);
+        }
+        return initial;
+    }
+
+    private Membership inLog() {
+        List<MembershipAt> logged = stores.log().recovered().memberships();
+        return logged.isEmpty()
+                ? stores.snapshots()
+                        .newest()
+                        .or(stores.snapshots()::damaged)
+                        .map(SnapshotMeta::membership)
+                        .map(MembershipAt::membership)
+                        .orElse(Membership.NONE)
+                : logged.get(logged.size() - 1).membership();
+    }
+
+    /** Settings without peers found a group of one node. That is wrong for a node that was created with peers. */
+    private void requireFirstStart(boolean hasRun) {
+        HardState state = stores.log().recovered().hardState();
+        boolean hadPeers = state.term() > 0 && !state.votedFor().equals(self);
+        if (hadPeers || hasRun) {
+            throw new IllegalStateException("Cannot start node " + self + " of group "
+                    + site.owner().group()
+                    + " without peers: it has run before, but its data does not name the members, so it could found a"
+                    + " second group. Call peer() or join() as at its first start. If it is the only member, call"
+                    + " membership(Membership.ofVoters(id))");
+        }
+    }
+
+    private Membership corrected(Membership stored) {
+        Membership configured = settings.initialMembership();
+        boolean explicit = settings.membership != null;
+        if (explicit && hasSameRoles(configured, stored)) {
+            return configured;
+        }
+        LogState log = stores.log().recovered();
+        boolean hasState = log.hardState().term() > 0 || log.lastIndex() > 0;
+        if (hasState || !(explicit || addsPeers(configured, stored))) {
+            return explicit ? stored : withConfiguredAddresses(stored);
+        }
+        LOG.warn(
+                "Node {} of group {} was created with {}, and has not voted yet. It uses {} of its settings",
+                self,
+                site.owner().group(),
+                describe(stored),
+                describe(configured));
+        return configured;
+    }
+
+    private static boolean addsPeers(Membership configured, Membership stored) {
+        List<NodeId> nodes = configured.members();
+        return !stored.isNone() && nodes.size() > stored.members().size() && nodes.containsAll(stored.members());
+    }
+
+    private static boolean hasSameRoles(Membership one, Membership other) {
+        return one.voters().equals(other.voters()) && one.learners().equals(other.learners());
+    }
+
+    private Membership withConfiguredAddresses(Membership stored) {
+        SortedMap<NodeId, MemberInfo> info = new TreeMap<>(stored.info());
+        otherAddresses(stored).forEach((node, address) -> {
+            MemberInfo known = stored.infoOf(node);
+            info.put(node, new MemberInfo(address, known.priority(), known.incarnation()));
+        });
+        return new Membership(
+                stored.voters(), stored.learners(), stored.outgoing(), stored.promotions(), info, stored.identity());
+    }
+
+    /** Returns the addresses of {@code self()} and {@code peer()} that contradict the membership. */
+    private Map<NodeId, String> otherAddresses(Membership membership) {
+        Map<NodeId, String> others = new TreeMap<>();
+        settings.members().forEach((node, configured) -> {
+            String known = membership.infoOf(node).address();
+            InetSocketAddress address = read(configured.address());
+            if (!known.isEmpty() && address != null && !address.equals(read(known))) {
+                others.put(node, configured.address());
+            }
+        });
+        return others;
+    }
+
+    /** Returns null for a text without an address. The transport reports those in a membership. */
+    private @Nullable InetSocketAddress read(String text) {
+        try {
+            return text.isEmpty() ? null : site.addressReader().read(text);
+        } catch (RuntimeException e) {
+            return null;
+        }
+    }
+
+    /** Logs the settings that have no effect, because the data of the node has another membership. */
+    void warnOfIgnoredSettings(MembershipAt inForce) {
+        Membership current = inForce.membership();
+        Membership explicit = settings.membership;
+        if (explicit != null) {
+            // These settings are only for the first start, so they may differ after the group has changed.
+            if (inForce.index() == 0 && inLog().isNone() && !hasSameRoles(explicit, current)) {
+                warnOfOtherMembers(current, "the settings have " + describe(explicit), inForce);
+            }
+            return;
+        }
+        boolean sameNodes = new TreeSet<>(current.members()).equals(settings.addresses.keySet());
+        // A host restarts its groups without peers.
+        if (!sameNodes && (settings.namesMembers() || site instanceof OwnSite)) {
+            warnOfOtherMembers(
+                    current, "self() and peer() name " + new TreeSet<>(settings.addresses.keySet()), inForce);
+        }
+        otherAddresses(current)
+                .forEach((node, address) -> LOG.warn(
+                        "Group {} has the address {} for node {}, but the settings have {}. The node uses the address"
+                                + " of the group. Call changeMembership with MembershipStep.Describe to change it",
+                        site.owner().group(),
+                        current.infoOf(node).address(),
+                        node,
+                        address));
+    }
+
+    private void warnOfOtherMembers(Membership current, String configured, MembershipAt inForce) {
+        LOG.warn(
+                "The data folder of group {} has {}, but {}. The node uses the members of the folder. {}",
+                site.owner().group(),
+                describe(current),
+                configured,
+                inForce.index() > 0
+                        ? "Call changeMembership to change them"
+                        : "If the first start was wrong and the node has not voted yet, correct it with membership()");
+    }
+
+    private static String describe(Membership membership) {
+        return membership.isNone() ? "no members (join)" : "the members " + membership.members();
+    }
+}

@@ -1,0 +1,206 @@
+package io.jangada;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.core.model.HardState;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.MemoryDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that restarts before its log has a membership continues with the members of its first start. */
+@Timeout(120)
+class InitialMembersTest {
+    private static final NodeId ONE = NodeId.of(1);
+    private static final NodeId TWO = NodeId.of(2);
+    private static final NodeId THREE = NodeId.of(3);
+    private static final GroupId GROUP = new GroupId(7);
+
+    private final Path folder;
+    private final LocalNetwork network = new LocalNetwork();
+
+    InitialMembersTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    private Jangada<String> node(int id) {
+        return Jangada.builder(new Lines())
+                .self(NodeId.of(id), "n" + id + ":1")
+                .network(network)
+                .requestTimeout(Duration.ofMinutes(1))
+                .directory(folder.resolve("node" + id));
+    }
+
+    private static Jangada<String> withPeers(Jangada<String> builder) {
+        return builder.peer(TWO, "n2:1").peer(THREE, "n3:1");
+    }
+
+    private static Membership run(Jangada<String> builder) throws IOException {
+        try (RaftNode<String> node = builder.start()) {
+            return node.status().raft().currentMembership();
+        }
+    }
+
+    private Membership runOnHost(UnaryOperator<Jangada<String>> settings) throws IOException {
+        try (RaftHost host = RaftHost.builder()
+                .self(ONE, "n1:1")
+                .network(network)
+                .directory(folder.resolve("host"))
+                .start()) {
+            return run(settings.apply(host.group(GROUP, new Lines())));
+        }
+    }
+
+    private Path fileOnHost() {
+        return folder.resolve("host/groups/" + GROUP + "/MEMBERS");
+    }
+
+    @Test
+    void aHostContinuesAGroupThatHadNoLeader() throws IOException {
+        Membership first = runOnHost(InitialMembersTest::withPeers);
+        assertThat(first.voters()).containsExactly(ONE, TWO, THREE);
+        assertThat(runOnHost(group -> group)).isEqualTo(first);
+    }
+
+    @Test
+    void aHostContinuesToJoin() throws IOException {
+        runOnHost(Jangada::join);
+        assertThat(runOnHost(group -> group)).isEqualTo(Membership.NONE);
+        assertThat(runOnHost(InitialMembersTest::withPeers)).isEqualTo(Membership.NONE);
+    }
+
+    @Test
+    void aHostStoresTheMembersOfAGroupWithCustomStores() throws IOException {
+        Disk disk = new MemoryDisk();
+        AtomicReference<SegmentedLog> log = new AtomicReference<>();
+        UnaryOperator<Jangada<String>> custom = group -> group.logStore(owner -> {
+                    log.set(SegmentedLog.open(
+                            disk,
+                            new LogIdentity(owner.cluster(), owner.node()),
+                            LogOptions.DEFAULT.withSegmentBytes(64 << 10)));
+                    return Objects.requireNonNull(log.get());
+                })
+                .snapshotStore(owner -> SnapshotFiles.open(Objects.requireNonNull(log.get()), SnapshotOptions.DEFAULT));
+        Membership first = runOnHost(group -> withPeers(custom.apply(group)));
+        assertThat(runOnHost(custom)).isEqualTo(first);
+    }
+
+    @Test
+    void fewerOrOtherPeersDoNotChangeTheMembers() throws IOException {
+        Membership first = run(withPeers(node(1)));
+        assertThat(run(node(1))).isEqualTo(first);
+        assertThat(run(node(1).peer(NodeId.of(4), "n4:1"))).isEqualTo(first);
+    }
+
+    @Test
+    void aForgottenPeerCanBeAddedUntilTheNodeHasVoted() throws IOException {
+        run(node(1).peer(TWO, "n2:1"));
+        assertThat(run(withPeers(node(1))).voters()).containsExactly(ONE, TWO, THREE);
+        vote(folder.resolve("node1"));
+        assertThat(run(withPeers(node(1)).peer(NodeId.of(4), "n4:1")).voters()).containsExactly(ONE, TWO, THREE);
+    }
+
+    @Test
+    void aCorrectedAddressIsStored() throws IOException {
+        run(node(1).peer(TWO, "typo:1").peer(THREE, "n3:1"));
+        assertThat(run(withPeers(node(1))).infoOf(TWO).address()).isEqualTo("n2:1");
+        assertThat(run(node(1)).infoOf(TWO).address()).isEqualTo("n2:1");
+    }
+
+    @Test
+    void aCorrectedAddressKeepsThePriority() throws IOException {
+        run(node(1).membership(
+                        Membership.ofVoters(Map.of(ONE, MemberInfo.at("n1:1"), TWO, MemberInfo.witnessAt("x:1")))));
+        assertThat(run(node(1).peer(TWO, "n2:1")).infoOf(TWO)).isEqualTo(MemberInfo.witnessAt("n2:1"));
+    }
+
+    @Test
+    void anExplicitMembershipCorrectsANodeThatHasNotVoted() throws IOException {
+        run(withPeers(node(1)));
+        assertThat(run(node(1).membership(Membership.ofVoters(ONE, TWO))).voters())
+                .containsExactly(ONE, TWO);
+        assertThat(run(node(1).join())).isEqualTo(Membership.NONE);
+        assertThat(run(node(1))).isEqualTo(Membership.NONE);
+    }
+
+    @Test
+    void anExplicitMembershipDoesNotChangeANodeThatHasVoted() throws IOException {
+        Membership first = run(withPeers(node(1)));
+        vote(folder.resolve("node1"));
+        assertThat(run(node(1).membership(Membership.ofVoters(ONE)))).isEqualTo(first);
+    }
+
+    private static void vote(Path data) throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(data, new LogIdentity(new ClusterId(1), ONE), LogOptions.DEFAULT)) {
+            log.write(new WriteBatch(1, new HardState(1, TWO), WriteBatch.KEEP_ALL, List.of()));
+            log.sync();
+        }
+    }
+
+    @Test
+    void aGroupOfAnOlderVersionNeedsItsPeersOnce() throws IOException {
+        Membership first = runOnHost(InitialMembersTest::withPeers);
+        Files.delete(fileOnHost());
+        assertThatThrownBy(() -> runOnHost(group -> group))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("Call peer() or join()");
+        runOnHost(InitialMembersTest::withPeers);
+        assertThat(runOnHost(group -> group)).isEqualTo(first);
+    }
+
+    @Test
+    void aNodeOfAnOlderVersionThatHasVotedForAPeerDoesNotStartAlone() throws IOException {
+        run(withPeers(node(1)));
+        vote(folder.resolve("node1"));
+        Files.delete(folder.resolve("node1/MEMBERS"));
+        assertThatThrownBy(() -> run(node(1))).hasMessageContaining("Call peer() or join()");
+    }
+
+    @Test
+    void aFolderOfAnOlderVersionUsesTheMembersInItsLog() throws IOException {
+        try (RaftNode<String> one = node(1).peer(TWO, "n2:1").start();
+                RaftNode<String> two = node(2).peer(ONE, "n1:1").start()) {
+            two.propose(new byte[1]).join();
+            one.readBarrier().join();
+        }
+        Files.delete(folder.resolve("node1/MEMBERS"));
+        assertThat(run(node(1)).voters()).containsExactly(ONE, TWO);
+    }
+
+    @Test
+    void aDamagedFileIsNotBelievedAndIsReplaced() throws IOException {
+        Membership first = run(withPeers(node(1)));
+        Path file = folder.resolve("node1/MEMBERS");
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
+        // The remains of a write that a crash has interrupted.
+        Files.write(folder.resolve("node1/MEMBERS.tmp"), new byte[3]);
+        assertThatThrownBy(() -> run(node(1))).hasMessageContaining("Call peer() or join()");
+        run(withPeers(node(1)));
+        assertThat(run(node(1))).isEqualTo(first);
+    }
+}
