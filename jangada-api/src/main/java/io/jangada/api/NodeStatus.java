@@ -1,6 +1,7 @@
 package io.jangada.api;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param failure the reason why the node stopped; null unless {@code health} is {@code FAILED}
  * @param disk the condition of the disk that holds its log
  * @param removed whether the node was removed from its group. It then rejects all requests
+ * @param rejectedBy a peer whose existing group does not know this node with its empty data folder, or
+ *     {@link NodeId#NONE}. The node then rejects all requests, and does not found a second group
  */
 public record NodeStatus(
         Health health,
@@ -19,7 +22,19 @@ public record NodeStatus(
         long appliedIndex,
         @Nullable Throwable failure,
         DiskStatus disk,
-        boolean removed) {
+        boolean removed,
+        NodeId rejectedBy) {
+
+    /** Creates the status of a node that no peer rejects. */
+    public NodeStatus(
+            Health health,
+            RaftStatus raft,
+            long appliedIndex,
+            @Nullable Throwable failure,
+            DiskStatus disk,
+            boolean removed) {
+        this(health, raft, appliedIndex, failure, disk, removed, NodeId.NONE);
+    }
 
     /** Creates the status of a node that was not removed from its group. */
     public NodeStatus(Health health, RaftStatus raft, long appliedIndex, @Nullable Throwable failure, DiskStatus disk) {

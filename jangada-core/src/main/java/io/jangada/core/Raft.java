@@ -129,6 +129,14 @@ public final class Raft {
     }
 
     /**
+     * Returns a peer whose existing group rejects this node with its empty log, or {@link NodeId#NONE}. A rejected node
+     * neither votes nor stands, so that it cannot found a second group.
+     */
+    public NodeId rejectedBy() {
+        return roles.rejectedBy();
+    }
+
+    /**
      * Returns for how long the disk has hung, or {@link DiskStall#NONE}. While the disk hangs, this node neither leads
      * nor votes.
      */

@@ -5,6 +5,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 
@@ -34,7 +35,10 @@ final class GroupTransport implements Transport {
         shared.transport.register(id, new MessageReceiver() {
             @Override
             public void receive(Message message) {
-                if (contacts.accepts(message.from())) {
+                // A node that is about to found the group must get an answer, especially if it is not a member.
+                boolean founds = message instanceof ReadIndexRequest request
+                        && request.requestId() == ReadIndexRequest.FOUNDING_ID;
+                if (founds || contacts.accepts(message.from())) {
                     receiver.receive(message);
                 }
             }
@@ -57,6 +61,11 @@ final class GroupTransport implements Transport {
             @Override
             public void peerReadsRestores(NodeId peer, boolean reads) {
                 receiver.peerReadsRestores(peer, reads);
+            }
+
+            @Override
+            public void peerRefused(NodeId peer) {
+                receiver.peerRefused(peer);
             }
 
             @Override

@@ -33,6 +33,11 @@ record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
     }
 
     @Override
+    public void peerRefused(NodeId peer) {
+        inbox.event(new Event.PeerRefused(peer));
+    }
+
+    @Override
     public void notSent(Message message) {
         if (Redelivery.isRequestOrAnswer(message)) {
             inbox.notSent(message);

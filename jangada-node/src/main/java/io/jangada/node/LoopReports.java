@@ -33,6 +33,7 @@ final class LoopReports {
     private final PublishedProgress progress;
     private final MemberContacts contacts;
     private boolean removed;
+    private boolean rejected;
     private Health health = Health.RUNNING;
     private volatile boolean heardFromLeader;
     /** The time of the last message of a leader, or of the start. */
@@ -123,6 +124,16 @@ final class LoopReports {
                 reportRemoval(current);
             }
         }
+    }
+
+    /** Logs that a peer has begun to reject this node, and returns whether that is so. */
+    boolean isNewlyRejected(NodeId self, NodeId rejectedBy) {
+        boolean begins = !rejected && !rejectedBy.isNone();
+        rejected = !rejectedBy.isNone();
+        if (begins) {
+            LOG.error("{}", RequestErrors.rejected(self, rejectedBy));
+        }
+        return begins;
     }
 
     private void leaderChanged(NodeId leader, long term) {

@@ -3,11 +3,13 @@ package io.jangada.node;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.StorageSpace;
+import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
@@ -74,7 +76,14 @@ final class NodeLoop<R> implements Worker {
     private NodeStatus statusOf(Health health) {
         Failure why = failure;
         Throwable cause = why == null ? null : why.cause();
-        return new NodeStatus(health, raftStatus, workers.applier().appliedIndex(), cause, disk.status(), isRemoved());
+        return new NodeStatus(
+                health,
+                raftStatus,
+                workers.applier().appliedIndex(),
+                cause,
+                disk.status(),
+                raft.isRemoved(),
+                raft.rejectedBy());
     }
 
     /** Returns the status after the latest step, with its listeners. Thread-safe. */
@@ -104,9 +113,16 @@ final class NodeLoop<R> implements Worker {
         return raftStatus;
     }
 
-    /** See {@link Raft#isRemoved}. Only for the thread of the loop. */
-    boolean isRemoved() {
-        return raft.isRemoved();
+    /**
+     * Returns why this node is outside its group and rejects all requests, or null. Only for the thread of the loop.
+     */
+    @Nullable
+    String whyExcluded() {
+        if (raft.isRemoved()) {
+            return RequestErrors.removed(raftStatus);
+        }
+        NodeId peer = raft.rejectedBy();
+        return peer.isNone() ? null : RequestErrors.rejected(raftStatus.self(), peer);
     }
 
     /** Passes the members to the transport, before the first step. */
@@ -267,7 +283,11 @@ final class NodeLoop<R> implements Worker {
                     current.term(),
                     current.leader());
         }
-        reports.statusChanged(previous, current, isRemoved());
+        reports.statusChanged(previous, current, raft.isRemoved());
+        if (reports.isNewlyRejected(current.self(), raft.rejectedBy())) {
+            String why = RequestErrors.rejected(current.self(), raft.rejectedBy());
+            executor.requests().failAll(() -> new NotLeaderException(why));
+        }
         if (leadershipChanged) {
             intake.submit(executor.requests().leadershipChanged(current));
         }

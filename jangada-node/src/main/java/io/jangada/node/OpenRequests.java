@@ -142,7 +142,7 @@ final class OpenRequests<R> {
     }
 
     /**
-     * Fails all requests, because the node stops.
+     * Fails all requests, because the node stops or its group rejects it.
      *
      * @param notSubmitted creates the exception for requests that certainly had no effect
      */

@@ -38,7 +38,13 @@ final class PublishedStatus {
 
     private NodeStatus withDisk(NodeStatus status, DiskStatus measured) {
         return new NodeStatus(
-                status.health(), status.raft(), appliedIndex.getAsLong(), status.failure(), measured, status.removed());
+                status.health(),
+                status.raft(),
+                appliedIndex.getAsLong(),
+                status.failure(),
+                measured,
+                status.removed(),
+                status.rejectedBy());
     }
 
     /** Replaces the status, unless the node is closed. Calls the listeners if the change concerns them. */
@@ -57,6 +63,7 @@ final class PublishedStatus {
     private static boolean differs(NodeStatus previous, NodeStatus next) {
         return previous.health() != next.health()
                 || previous.removed() != next.removed()
+                || !previous.rejectedBy().equals(next.rejectedBy())
                 || differs(previous.raft(), next.raft())
                 || differs(previous.disk(), next.disk());
     }

@@ -63,6 +63,13 @@ final class RequestErrors {
                 + ". Use one of them. To add this machine again, delete its data folder and give it a new node id";
     }
 
+    static String rejected(NodeId self, NodeId peer) {
+        return "node " + self + " does not found a group: its data is empty, but node " + peer
+                + " belongs to an existing group that does not have it as a member with this data. If the data of node "
+                + self + " was lost, remove it from that group, and add a node with a new id, an empty folder and"
+                + " join(). If node " + peer + " belongs to an unrelated group, correct its address or its data folder";
+    }
+
     static NotLeaderException witness(RaftStatus status) {
         return new NotLeaderException("node " + status.self() + " is a witness and has no state. Use a full member");
     }

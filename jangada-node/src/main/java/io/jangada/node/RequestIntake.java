@@ -121,11 +121,12 @@ final class RequestIntake<R> {
     }
 
     private void take(Request.Propose<R> next, OpenRequests.Batch<R> batch) {
+        String excluded = loop.whyExcluded();
         if (executor.unapplied() > config.maxUnappliedEntries()
                 || !requests.proposals().hasRoom()) {
             next.fail(RequestErrors.overloaded());
-        } else if (loop.isRemoved()) {
-            next.fail(new NotLeaderException(RequestErrors.removed(loop.raftStatus())));
+        } else if (excluded != null) {
+            next.fail(new NotLeaderException(excluded));
         } else if (executor.applier().isWitness()) {
             next.fail(RequestErrors.witness(loop.raftStatus()));
         } else if (lacksSpace(next.command())) {
@@ -152,11 +153,12 @@ final class RequestIntake<R> {
     private void takeReads(OpenRequests.Batch<R> batch, long nowNanos) {
         int taken = 0;
         for (Request.Read<?> next = inbox.pollRead(); next != null; next = nextIfRoom(++taken, inbox::pollRead)) {
+            String excluded = loop.whyExcluded();
             if (executor.readsAtApplier() >= config.raft().limits().maxPendingReads()
                     || !requests.reads().hasRoom()) {
                 next.fail(RequestErrors.overloaded());
-            } else if (loop.isRemoved()) {
-                next.fail(new ReadTimeoutException(RequestErrors.removed(loop.raftStatus())));
+            } else if (excluded != null) {
+                next.fail(new ReadTimeoutException(excluded));
             } else if (executor.applier().isWitness()) {
                 next.fail(RequestErrors.witness(loop.raftStatus()));
             } else {

@@ -245,7 +245,7 @@ class IdleGroupsTest {
         hosts.membership = three;
         hosts.start(1, 1);
         hosts.start(2, 1);
-        hosts.pass(2_000);
+        hosts.pass(4_000);
         CompletableFuture<Void> unused = hosts.node(hosts.leader(1), 1).stepDown();
         hosts.pass(1_200);
         hosts.start(3, 1);

@@ -55,7 +55,9 @@ final class ServerContext {
 
     /** Sends the leader and the members in a new status to all clients. */
     void publish(NodeStatus status) {
-        boolean serves = status.health() == NodeStatus.Health.RUNNING && !status.removed();
+        boolean serves = status.health() == NodeStatus.Health.RUNNING
+                && !status.removed()
+                && status.rejectedBy().isNone();
         RaftStatus raft = status.raft();
         view = new Message.View(
                 raft.term(), serves ? raft.leader() : NodeId.NONE, addressesOf(raft.currentMembership()));

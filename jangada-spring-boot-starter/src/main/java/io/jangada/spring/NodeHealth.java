@@ -31,6 +31,8 @@ final class NodeHealth {
             return down("The node has failed. Remove the cause and restart it: " + status.failure());
         } else if (status.removed()) {
             return Health.outOfService().withDetail("reason", "The node was removed from its group");
+        } else if (!status.rejectedBy().isNone()) {
+            return down("The data folder is empty, but the group exists without it. Replace this member by a new one");
         } else if (status.health() == NodeStatus.Health.CLOSED) {
             return Health.outOfService().withDetail("reason", "The node was closed");
         } else if (status.disk().stall().isThere()) {

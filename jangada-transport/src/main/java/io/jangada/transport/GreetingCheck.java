@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
+import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.Protocol;
 import io.jangada.transport.wire.RefusalReason;
 import io.netty.channel.Channel;
@@ -85,6 +86,17 @@ final class GreetingCheck {
         }
         String incarnationMismatch = members.incarnationMismatch(greeting.sender(), greeting.incarnation());
         return incarnationMismatch == null ? null : new Refusal(RefusalReason.OTHER_INCARNATION, incarnationMismatch);
+    }
+
+    /**
+     * Returns the answer for a refusal. A group can get other ids than its first members have in their settings, by a
+     * restore or a replacement, so the answer to other ids shows whether this node belongs to an existing group.
+     */
+    GreetingAnswer answer(RefusalReason reason, String text) {
+        boolean otherIds = reason == RefusalReason.OTHER_CLUSTER || reason == RefusalReason.WRONG_RECEIVER;
+        return otherIds && !members.identities().known().isEmpty()
+                ? GreetingAnswer.refusedByGroup(reason, config.incarnation(), text)
+                : GreetingAnswer.refused(reason, text);
     }
 
     Refusal tooManyUnknown(Greeting greeting) {

@@ -226,8 +226,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
     private void refuse(ChannelHandlerContext ctx, RefusalReason reason, String text) {
         ended = true;
         refused(text);
-        ctx.writeAndFlush(Unpooled.wrappedBuffer(
-                        GreetingAnswer.refused(reason, text).encode()))
+        ctx.writeAndFlush(Unpooled.wrappedBuffer(rules.answer(reason, text).encode()))
                 .addListener(ChannelFutureListener.CLOSE);
     }
 

@@ -43,6 +43,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     private @Nullable SendQueue queue;
     private @Nullable ScheduledFuture<?> replyTimeout;
     private boolean accepted;
+    private boolean refusedByGroup;
     private boolean ending;
     private long peerIncarnation;
     /** The group identities of the peer; null if its version does not know them. */
@@ -97,6 +98,11 @@ final class OutgoingConnection extends ByteToMessageDecoder {
 
     boolean isAccepted() {
         return accepted;
+    }
+
+    /** See {@link GreetingAnswer#isRefusalOfGroup}. */
+    boolean isRefusedByGroup() {
+        return refusedByGroup;
     }
 
     /** Returns whether the kernel has accepted everything that was sent. */
@@ -181,6 +187,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         GreetingAnswer reply = GreetingAnswer.decode(in.internalNioBuffer(start, size));
         in.skipBytes(size);
         if (!reply.isAccepted()) {
+            refusedByGroup = reply.isRefusalOfGroup();
             if (reply.code() == RefusalReason.OTHER_INCARNATION.code()) {
                 identityRefused(reply.text());
             }

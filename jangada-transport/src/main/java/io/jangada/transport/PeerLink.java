@@ -38,6 +38,9 @@ final class PeerLink implements Dialer.Events {
     private final Backoff backoff;
     private volatile @Nullable OutgoingConnection ready;
     private final Set<MessageReceiver> informed = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** True if the latest attempt was refused by an existing group. */
+    private boolean refused;
+
     private int failures;
     private int outages;
     private long failingSinceNanos;
@@ -76,12 +79,14 @@ final class PeerLink implements Dialer.Events {
         }
     }
 
-    /** Reports an existing connection to a new receiver. */
+    /** Reports an existing connection, or its refusal, to a new receiver. */
     void reportTo(MessageReceiver receiver) {
         dialer.execute(() -> {
             OutgoingConnection connection = ready;
             if (connection != null) {
                 inform(receiver, connection);
+            } else if (refused) {
+                context.receivers().peerRefused(receiver, peer);
             }
         });
     }
@@ -114,6 +119,7 @@ final class PeerLink implements Dialer.Events {
         String history =
                 failures == 0 ? "" : " (after " + failures + " failed attempts in " + since(failingSinceNanos) + ")";
         failures = 0;
+        refused = false;
         outages++;
         readySinceNanos = System.nanoTime();
         context.counters().connectionsOpened.increment();
@@ -127,6 +133,7 @@ final class PeerLink implements Dialer.Events {
     @Override
     public void ended(OutgoingConnection connection, String why) {
         if (ready == null) {
+            setRefused(connection.isRefusedByGroup());
             failed(why);
             return;
         }
@@ -144,6 +151,13 @@ final class PeerLink implements Dialer.Events {
             backoff.reset();
         }
         dialLater();
+    }
+
+    private void setRefused(boolean now) {
+        if (now && !refused) {
+            context.receivers().all().forEach(receiver -> context.receivers().peerRefused(receiver, peer));
+        }
+        refused = now;
     }
 
     @Override

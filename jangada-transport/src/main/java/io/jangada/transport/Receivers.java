@@ -68,6 +68,14 @@ final class Receivers {
         }
     }
 
+    void peerRefused(MessageReceiver receiver, NodeId peer) {
+        try {
+            receiver.peerRefused(peer);
+        } catch (RuntimeException e) {
+            failed("refusal of node " + peer, e);
+        }
+    }
+
     /** Reports a message that was dropped before any byte of it was sent. */
     void notSent(GroupId group, Message message) {
         MessageReceiver receiver = byGroup.get(group);

@@ -28,6 +28,13 @@ public interface MessageReceiver {
     }
 
     /**
+     * Called if a peer refuses connections because it belongs to an existing group that has another incarnation of this
+     * node, or other ids. A node with an empty log then does not found a group. A transport that refuses no connections
+     * need not call this: the peer then reports the same in a message.
+     */
+    default void peerRefused(NodeId peer) {}
+
+    /**
      * Called if the transport has dropped a message of this node before it sent any byte of it, for example because
      * there is no connection. The peer will certainly never receive the message. Can be called during
      * {@link Transport#send}.

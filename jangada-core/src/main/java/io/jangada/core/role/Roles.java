@@ -24,12 +24,14 @@ public final class Roles {
     private final Transitions transitions;
     private final TermGate gate;
     private final RemovalCheck removal;
+    private final FoundingCheck founding;
     /** The last entry that the node has been told to apply. */
     private long lastApplicable;
 
     public Roles(RaftConfig config, Recovered recovered, long seed, long nowNanos, boolean witness) {
         this.context = new Context(config, recovered, seed, nowNanos, witness);
-        this.transitions = new Transitions(context);
+        this.founding = new FoundingCheck(context);
+        this.transitions = new Transitions(context, founding);
         this.gate = new TermGate(context, transitions);
         this.removal = new RemovalCheck(context, transitions);
         this.lastApplicable = context.log.commitIndex();
@@ -45,6 +47,7 @@ public final class Roles {
         } else if (event instanceof Event.Space space) {
             context.disk.space().update(space);
         }
+        founding.observe(event);
         event.accept(transitions.role());
         endStep(effects);
     }
@@ -54,7 +57,10 @@ public final class Roles {
             return;
         }
         context.beginStep(nowNanos, effects);
-        if (!SenderFilter.isForThisNode(context, message) || !removal.receive(message)) {
+        // Both checks also answer nodes that the gate rejects.
+        boolean handled =
+                SenderFilter.isForThisNode(context, message) && (removal.receive(message) || founding.receive(message));
+        if (!handled) {
             gate.receive(message);
             removal.observe(message);
         }
@@ -62,6 +68,10 @@ public final class Roles {
     }
 
     private void endStep(Effects effects) {
+        if (transitions.role() instanceof AbstractCandidate && !founding.mayStand()) {
+            transitions.toFollower(NodeId.NONE);
+        }
+        founding.endStep();
         removal.endStep();
         context.endStep();
         SnapshotMeta install = effects.install();
@@ -85,8 +95,13 @@ public final class Roles {
     }
 
     public long deadlineNanos() {
-        return removal.deadlineNanos(
-                context.repair.nextDeadlineNanos(transitions.role().deadlineNanos()));
+        long deadline = context.repair.nextDeadlineNanos(transitions.role().deadlineNanos());
+        return founding.deadlineNanos(removal.deadlineNanos(deadline));
+    }
+
+    /** See {@link FoundingCheck}. */
+    public NodeId rejectedBy() {
+        return founding.rejectedBy();
     }
 
     /** See {@link RemovalCheck}. */

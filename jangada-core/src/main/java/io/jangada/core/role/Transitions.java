@@ -24,11 +24,13 @@ import io.jangada.core.model.NodeId;
  */
 final class Transitions {
     private final Context context;
+    private final FoundingCheck founding;
     private Role role;
 
     /** Starts as a follower that knows no leader (§5.2). */
-    Transitions(Context context) {
+    Transitions(Context context, FoundingCheck founding) {
         this.context = context;
+        this.founding = founding;
         this.role = new Follower(context, this, NodeId.NONE, context.now() + context.firstElectionTimeoutNanos());
         role.enter();
     }
@@ -57,9 +59,13 @@ final class Transitions {
         become(new Follower(context, this, NodeId.NONE, electionDeadline() + pause));
     }
 
+    /** Starts the pre-vote. If {@link FoundingCheck} does not allow that, follows and tries again soon. */
     void toPreCandidate() {
         role.leave();
-        become(new PreCandidate(context, this));
+        become(
+                founding.mayStand()
+                        ? new PreCandidate(context, this)
+                        : new Follower(context, this, NodeId.NONE, context.now() + context.timer.preVoteRetryNanos()));
     }
 
     /** @param onRequest whether the leader transfers its leadership. Then no pre-vote is necessary (thesis §3.10) */

@@ -275,6 +275,14 @@ public sealed interface Event {
         }
     }
 
+    /** Reports that a peer has refused a connection because it belongs to a group that does not know this node. */
+    record PeerRefused(NodeId peer) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onPeerRefused(this);
+        }
+    }
+
     /** Reports whether a peer can read a membership with witnesses. */
     record PeerVersion(NodeId peer, boolean readsWitnesses) implements Event {
         @Override

@@ -44,4 +44,6 @@ public interface EventHandler {
     default void onReconfigure(Event.Reconfigure event) {}
 
     default void onPeerVersion(Event.PeerVersion event) {}
+
+    default void onPeerRefused(Event.PeerRefused event) {}
 }

@@ -193,8 +193,9 @@ class MembershipTrapsTest {
 
     @Test
     void trap47AWipedNodeIsIgnoredUnderItsOldId() {
-        Scenario scenario = Scenario.led("3 folders");
-        scenario.run("connect 1 2", "connect 1 3", "connect 2 1", "connect 2 3", "pass 200ms");
+        Scenario scenario = new Scenario();
+        scenario.run("group 3 folders", "connect 1 2", "connect 1 3", "connect 2 1", "connect 2 3", "connect 3 1");
+        scenario.run("settle", "elect 1", "pass 400ms");
         assertThat(scenario.run("members 2")).contains("3 incarnation 300");
         // With the vote of node 3, node 2 would win although it lacks a committed entry.
         scenario.run("cut AppendRequest 1->2", "propose 1 a", "settle", "crash 1", "crash 3", "wipe 3", "heal");

@@ -6,7 +6,7 @@ import io.jangada.server.member.ClusterView;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and reports status changes that matter to an operator: changes of the leader, and the failure of the node. */
+/** Logs and reports status changes that matter to an operator: the leader, a rejection, and the failure of the node. */
 final class StatusLog {
     private static final Logger LOG = LoggerFactory.getLogger(StatusLog.class);
 
@@ -15,6 +15,7 @@ final class StatusLog {
     private NodeId leader = NodeId.NONE;
     private long term = -1;
     private boolean failed;
+    private boolean rejected;
 
     StatusLog(ClusterView clusterView, ServerEvents events) {
         this.clusterView = clusterView;
@@ -26,6 +27,7 @@ final class StatusLog {
             reportFailure(status);
             return;
         }
+        reportRejection(status.rejectedBy());
         NodeId now = status.raft().leader();
         long nowTerm = status.raft().term();
         if (now.equals(leader) && (nowTerm == term || now.isNone())) {
@@ -41,6 +43,19 @@ final class StatusLog {
         leader = now;
         term = nowTerm;
         events.leader(now.isNone() ? "" : clusterView.nameOf(now), nowTerm);
+    }
+
+    /** The server continues to run: after a restart, it could found a cluster while that peer is unreachable. */
+    private void reportRejection(NodeId peer) {
+        if (!rejected && !peer.isNone()) {
+            LOG.error(
+                    "this member does not start a new cluster: its data folder is empty, but {} belongs to an existing"
+                            + " cluster that does not know this folder. To join that cluster, stop this server, delete"
+                            + " the folder, add it as a new member ('jangada member add'), and start it with --join."
+                            + " If that cluster is unrelated, correct --initial-cluster and use an empty folder",
+                    clusterView.nameOf(peer));
+        }
+        rejected = !peer.isNone();
     }
 
     private void reportFailure(NodeStatus status) {

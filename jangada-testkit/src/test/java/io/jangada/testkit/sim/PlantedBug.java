@@ -101,7 +101,10 @@ enum PlantedBug {
     boolean canShow(FaultPlan plan) {
         return switch (this) {
             case OLD_IDENTITY_ACCEPTED ->
-                plan.has(Fault.WIPE) && plan.has(Activity.INCARNATIONS) && !plan.has(Activity.WITNESSES);
+                plan.has(Fault.WIPE)
+                        && plan.has(Activity.INCARNATIONS)
+                        && !plan.has(Activity.WITNESSES)
+                        && !plan.has(Activity.MIXED_VERSIONS);
             case CLOCK_READ_ONCE_A_TURN -> plan.has(Fault.PAUSE_IN_TURN) && plan.has(Activity.LEASE_READS);
             case PROMISE_ENDED_BY_A_RESTART, LEASE_WITHOUT_END -> plan.has(Activity.LEASE_READS);
             case HOST_THAT_KEEPS_CONTACT -> plan.has(Activity.HOSTS) && plan.has(Activity.BARE_MAJORITY);

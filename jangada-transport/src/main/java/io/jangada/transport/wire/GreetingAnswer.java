@@ -11,7 +11,8 @@ import java.util.Arrays;
  * @param version the version of the responder
  * @param code {@link #ACCEPTED}, or the code of a {@link RefusalReason}, which may be one that this version does not
  *     know
- * @param incarnation the incarnation of the responder, or 0, as in a refusal
+ * @param incarnation the incarnation of the responder, or 0. A refusal has one only if it {@linkplain #isRefusalOfGroup
+ *     comes from an existing group}
  * @param text the explanation of a refusal, truncated to {@link #MAX_TEXT_BYTES}; otherwise {@link GroupIdentities}
  */
 public record GreetingAnswer(int version, int code, long incarnation, String text) {
@@ -42,6 +43,16 @@ public record GreetingAnswer(int version, int code, long incarnation, String tex
 
     public static GreetingAnswer refused(RefusalReason reason, String text) {
         return new GreetingAnswer(Protocol.VERSION, reason.code(), 0, text);
+    }
+
+    /** Returns a refusal of a responder that belongs to a group with an identity. */
+    public static GreetingAnswer refusedByGroup(RefusalReason reason, long incarnation, String text) {
+        return new GreetingAnswer(Protocol.VERSION, reason.code(), incarnation, text);
+    }
+
+    /** Returns whether the responder belongs to an existing group that does not know the dialer. */
+    public boolean isRefusalOfGroup() {
+        return code == RefusalReason.OTHER_INCARNATION.code() || (!isAccepted() && incarnation != 0);
     }
 
     public boolean isAccepted() {

@@ -17,6 +17,7 @@ import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.RealCluster;
 import io.jangada.verify.process.ServerCommand;
+import io.jangada.verify.process.ServerNode;
 import io.jangada.verify.process.TreeRemoval;
 import io.jangada.verify.process.Waiting;
 import java.io.IOException;
@@ -213,12 +214,29 @@ final class MembershipTest {
                     state -> state.getRole().equals("LEADER")
                             && Operator.names(state).equals(List.of("n1")));
             assertThat(operator.get(0, "key-19")).isEqualTo("value-19");
+            assertErasedMembersFoundNoCluster(cluster);
             operator.run("member", "add", "n4", "--peer-url", cluster.peerUrl(3));
             cluster.nodes().get(3).start();
             operator.awaitVoter(3);
             operator.put(3, "key-20", "value-20");
             assertThat(operator.get(0, "key-20")).isEqualTo("value-20");
         }
+    }
+
+    private static void assertErasedMembersFoundNoCluster(RealCluster cluster) throws IOException {
+        List<ServerNode> erased = cluster.nodes().subList(1, 3);
+        TreeRemoval.remove(cluster.dataOf(1));
+        TreeRemoval.remove(cluster.dataOf(2));
+        erased.forEach(ServerNode::start);
+        for (ServerNode node : erased) {
+            Waiting.until(
+                    node.name() + " reports the existing cluster",
+                    LIMIT,
+                    () -> node.log().contains("this member does not start a new cluster"),
+                    node::log);
+            assertThat(node.isServing()).isFalse();
+        }
+        erased.forEach(ServerNode::kill9);
     }
 
     private static void recover(RealCluster cluster) {

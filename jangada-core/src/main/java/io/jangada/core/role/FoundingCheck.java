@@ -1,0 +1,193 @@
+package io.jangada.core.role;
+
+import io.jangada.core.message.Message;
+import io.jangada.core.message.PreVoteRequest;
+import io.jangada.core.message.ReadIndexRequest;
+import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.message.VoteRequest;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Event;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Keeps nodes with empty logs from founding a group that already exists.
+ *
+ * <p>An erased data folder looks like a new one, so a majority of erased members could elect a leader of a second,
+ * empty group. A node with an empty log and an initial membership therefore asks the other initial members what they
+ * know:
+ *
+ * <ul>
+ *   <li>While an answer is missing, it neither votes nor stands. This wait is limited, because a majority must be
+ *       enough to found a group.
+ *   <li>If a peer knows the group, the node does not stand, and votes only for candidates with entries. It may be a
+ *       first member that starts late, whose vote the group needs.
+ *   <li>If the group of a peer rejects this node, the node neither votes nor stands.
+ * </ul>
+ *
+ * The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation.
+ */
+final class FoundingCheck {
+    private static final long REQUEST_ID = ReadIndexRequest.FOUNDING_ID;
+
+    /**
+     * The term of question and answer. A version without this check rejects a member's request of this term, which
+     * reads as {@link Answer#NO_GROUP}.
+     */
+    private static final long NO_TERM = 0;
+
+    /** The {@code readIndex} of an answer that rejects the node. */
+    private static final long REJECTION = 1;
+
+    private static final long INTERVAL_NANOS = 1_000_000_000;
+
+    /** An answer needs a connection from the peer, and a transport can pause for a second before it connects. */
+    private static final long MIN_WAIT_NANOS = 2_000_000_000;
+
+    private enum Answer {
+        NO_GROUP,
+        GROUP_EXISTS,
+        REJECTED
+    }
+
+    private final Context context;
+    private final long startNanos;
+    private final SortedMap<NodeId, Answer> answers = new TreeMap<>();
+    /** The time of the first connection to each peer. The wait for its answer starts again then. */
+    private final Map<NodeId, Long> connectedAtNanos = new HashMap<>();
+
+    private long nextQuestionNanos;
+
+    FoundingCheck(Context context) {
+        this.context = context;
+        this.startNanos = context.now();
+        this.nextQuestionNanos = startNanos;
+    }
+
+    private boolean applies() {
+        return context.log.lastIndex() == 0
+                && context.config.options().incarnation() != 0
+                && !context.membership().isNone();
+    }
+
+    /** Returns a peer whose group rejects this node, or {@link NodeId#NONE}. */
+    NodeId rejectedBy() {
+        if (applies()) {
+            for (Map.Entry<NodeId, Answer> answer : answers.entrySet()) {
+                if (answer.getValue() == Answer.REJECTED) {
+                    return answer.getKey();
+                }
+            }
+        }
+        return NodeId.NONE;
+    }
+
+    /** Returns whether this node may start or continue an election. */
+    boolean mayStand() {
+        return maySupport(0);
+    }
+
+    /** Returns whether this node may vote for a candidate whose log ends with this index. */
+    private boolean maySupport(long lastLogIndex) {
+        if (!applies()) {
+            return true;
+        }
+        boolean foundsAgain = lastLogIndex == 0 && answers.containsValue(Answer.GROUP_EXISTS);
+        return !foundsAgain && !answers.containsValue(Answer.REJECTED) && !waits();
+    }
+
+    private boolean waits() {
+        long waitNanos = Math.max(MIN_WAIT_NANOS, 2 * context.config.timing().electionTimeoutMaxNanos());
+        for (NodeId peer : context.others()) {
+            long waitedNanos = context.now() - connectedAtNanos.getOrDefault(peer, startNanos);
+            if (!answers.containsKey(peer) && waitedNanos < waitNanos) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Handles a question or an answer, or drops a request for a vote. Returns false for all other messages. */
+    boolean receive(Message message) {
+        if (message instanceof ReadIndexRequest question && question.requestId() == REQUEST_ID) {
+            answer(question.from());
+            return true;
+        }
+        if (message instanceof ReadIndexResponse answer && answer.requestId() == REQUEST_ID) {
+            record(answer.from(), decode(answer));
+            return true;
+        }
+        return (message instanceof PreVoteRequest preVote && !maySupport(preVote.lastLogIndex()))
+                || (message instanceof VoteRequest vote && !maySupport(vote.lastLogIndex()));
+    }
+
+    void observe(Event event) {
+        if (event instanceof Event.PeerRefused refused) {
+            record(refused.peer(), Answer.REJECTED);
+        } else if (event instanceof Event.PeerConnected connected && isAsked(connected.peer())) {
+            connectedAtNanos.putIfAbsent(connected.peer(), context.now());
+            nextQuestionNanos = context.now();
+        }
+    }
+
+    private boolean isAsked(NodeId peer) {
+        return applies() && context.membership().isMember(peer);
+    }
+
+    private void record(NodeId peer, Answer answer) {
+        if (isAsked(peer)) {
+            answers.put(peer, answer);
+        }
+    }
+
+    /** Asks the peers if that is due. */
+    void endStep() {
+        if (applies() && context.now() - nextQuestionNanos >= 0) {
+            for (NodeId peer : context.others()) {
+                context.out().send(new ReadIndexRequest(context.self(), peer, NO_TERM, REQUEST_ID));
+            }
+            nextQuestionNanos =
+                    context.now() + (waits() ? context.config.timing().electionTimeoutMinNanos() / 4 : INTERVAL_NANOS);
+        }
+    }
+
+    /** Returns the time of the next question, or {@code otherNanos} if that is earlier. */
+    long deadlineNanos(long otherNanos) {
+        return applies() && nextQuestionNanos - otherNanos < 0 ? nextQuestionNanos : otherNanos;
+    }
+
+    private void answer(NodeId node) {
+        Answer answer = judge(node);
+        long readIndex = answer == Answer.REJECTED ? REJECTION : 0;
+        context.out()
+                .send(new ReadIndexResponse(
+                        context.self(), node, NO_TERM, REQUEST_ID, answer != Answer.NO_GROUP, readIndex));
+    }
+
+    private static Answer decode(ReadIndexResponse answer) {
+        if (!answer.confirmed()) {
+            return Answer.NO_GROUP;
+        }
+        return answer.readIndex() == REJECTION ? Answer.REJECTED : Answer.GROUP_EXISTS;
+    }
+
+    /**
+     * Uncommitted entries alone are no group: if this node fails, a majority with empty logs must still elect a leader.
+     * But only an existing group can have changed its members.
+     */
+    private Answer judge(NodeId node) {
+        MembershipAt latest = context.memberships.latest();
+        Membership members = latest.membership();
+        long commitIndex = context.log.commitIndex();
+        boolean lacksNode = !members.isNone() && !members.isMember(node);
+        if (context.incarnations.isWrong(members, node)
+                || (lacksNode && commitIndex > 0 && latest.index() <= commitIndex)) {
+            return Answer.REJECTED;
+        }
+        return commitIndex > 0 || (lacksNode && latest.index() > 0) ? Answer.GROUP_EXISTS : Answer.NO_GROUP;
+    }
+}

@@ -1,0 +1,189 @@
+package io.jangada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.ReadIndexRequest;
+import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Nodes with empty logs found a group only if no reachable peer knows that it exists. */
+class FoundingTest {
+    private static final NodeId ONE = NodeId.of(1);
+    private static final NodeId TWO = NodeId.of(2);
+    private static final NodeId THREE = NodeId.of(3);
+
+    private final Group group = new Group(3, true);
+    private long folders = 100;
+
+    FoundingTest() {
+        group.membership.members().forEach(this::erase);
+    }
+
+    private LocalNode<String> erase(NodeId id) {
+        group.node(id.value()).close();
+        group.incarnations.put(id, ++folders);
+        return group.add(id);
+    }
+
+    private LocalNode<String> foundWithLeaderOne() {
+        group.connectAll(true);
+        LocalNode<String> leader = group.elect();
+        group.pass(200);
+        if (leader != group.node(1)) {
+            CompletableFuture<NodeId> unused = leader.transferLeadership(ONE, Duration.ofSeconds(1));
+            group.pass(200);
+        }
+        assertThat(group.node(1).status().raft().leads()).isTrue();
+        return group.node(1);
+    }
+
+    private void assertTwoAndThreeAreRejected() {
+        CompletableFuture<String> early = group.node(2).propose(Group.bytes("a"), Duration.ofMinutes(1));
+        group.pass(10_000);
+        CompletableFuture<String> late = group.node(3).propose(Group.bytes("b"), Duration.ofMinutes(1));
+        group.settle();
+        for (long id = 2; id <= 3; id++) {
+            assertThat(group.node(id).status().rejectedBy()).isEqualTo(ONE);
+            assertThat(group.node(id).status().raft().lastIndex()).isZero();
+            assertThat(group.node(id).status().removed()).isFalse();
+        }
+        assertThat(List.of(early, late)).allSatisfy(command -> assertThat(Outcome.failureOf(command))
+                .hasMessageContaining("node 1 belongs to an existing group")
+                .hasMessageContaining("join()"));
+    }
+
+    private void removeTwoAndThree(LocalNode<String> leader) {
+        MembershipChange change = MembershipChange.of(new MembershipStep.Remove(TWO), new MembershipStep.Remove(THREE));
+        CompletableFuture<?> changed = leader.changeMembership(change, Duration.ofSeconds(5));
+        group.pass(3_000);
+        assertThat(changed).isCompleted();
+    }
+
+    @Test
+    void twoErasedMembersOfThreeFoundNoGroup() {
+        foundWithLeaderOne();
+        group.restart(ONE);
+        erase(TWO);
+        erase(THREE);
+        group.connectAll(true);
+        assertTwoAndThreeAreRejected();
+    }
+
+    @Test
+    void membersThatAreErasedAfterTheirRemovalFoundNoGroup() {
+        removeTwoAndThree(foundWithLeaderOne());
+        erase(TWO);
+        erase(THREE);
+        group.connectAll(true);
+        assertTwoAndThreeAreRejected();
+    }
+
+    @Test
+    void anAnswerThatTakesLongerThanAnElectionStillCounts() {
+        removeTwoAndThree(foundWithLeaderOne());
+        group.cutOff.add(ONE);
+        erase(TWO);
+        erase(THREE);
+        group.pass(1_800);
+        group.connectAll(true);
+        group.pass(1_800);
+        group.cutOff.clear();
+        assertTwoAndThreeAreRejected();
+    }
+
+    @Test
+    void aNodeThatKnowsTheGroupDoesNotVoteForOneThatCannotReachIt() {
+        removeTwoAndThree(foundWithLeaderOne());
+        group.lost = message -> message.from().equals(ONE) && message.to().equals(THREE);
+        erase(TWO);
+        erase(THREE);
+        group.pass(10_000);
+        assertThat(group.node(3).status().raft().term()).isZero();
+    }
+
+    @Test
+    void aRefusedConnectionCountsAsARejection() {
+        group.cutOff.add(ONE);
+        for (NodeId id : List.of(TWO, THREE)) {
+            MessageReceiver receiver = Objects.requireNonNull(group.receivers.get(id));
+            receiver.peerRefused(ONE);
+        }
+        assertTwoAndThreeAreRejected();
+    }
+
+    @Test
+    void theRejectionEndsWhenThePeerIsErasedToo() {
+        removeTwoAndThree(foundWithLeaderOne());
+        erase(TWO);
+        erase(THREE);
+        assertTwoAndThreeAreRejected();
+        erase(ONE);
+        group.elect();
+        group.pass(1_000);
+        assertThat(group.node(2).status().rejectedBy()).isEqualTo(NodeId.NONE);
+    }
+
+    @Test
+    void ifAllMembersAnswerTheFirstElectionIsNotDelayed() {
+        long startNanos = group.nowNanos;
+        group.elect();
+        assertThat(group.nowNanos - startNanos).isLessThanOrEqualTo(1_000 * Group.MILLISECOND);
+    }
+
+    @Test
+    void aMajorityFoundsTheGroupAndALateMemberVotes() {
+        group.cutOff.add(THREE);
+        LocalNode<String> first = group.elect();
+        CompletableFuture<String> command = first.propose(Group.bytes("a"));
+        group.pass(2_000);
+        assertThat(command).isCompleted();
+
+        group.cutOff.clear();
+        group.cutOff.add(first.status().raft().self());
+        erase(THREE);
+        group.connectAll(true);
+        group.elect();
+        group.pass(500);
+        assertThat(group.machine(THREE).applied).containsExactly("a");
+    }
+
+    @Test
+    void anErasedMemberWithAnUnknownIncarnationDoesNotStand() {
+        // Without reports of connections, the leader learns no incarnations.
+        NodeId survivor = group.elect().status().raft().self();
+        group.pass(200);
+        group.membership.members().stream().filter(id -> !id.equals(survivor)).forEach(this::erase);
+        group.lost = message -> message.from().equals(survivor) && !(message instanceof ReadIndexResponse);
+        group.pass(10_000);
+        assertThat(group.nodes.values()).noneMatch(node -> node.status().raft().leads());
+    }
+
+    @Test
+    void theUncommittedEntriesOfALostLeaderDoNotBlockTheOthers() {
+        group.lost = AppendRequest.class::isInstance;
+        NodeId first = group.elect().status().raft().self();
+        group.pass(1_500);
+        group.cutOff.add(first);
+        group.lost = message -> false;
+        assertThat(group.elect().status().raft().self()).isNotEqualTo(first);
+    }
+
+    @Test
+    void aNodeStopsAskingWhenItHasEntries() {
+        foundWithLeaderOne();
+        AtomicInteger questions = new AtomicInteger();
+        group.lost = message -> message instanceof ReadIndexRequest && questions.incrementAndGet() < 0;
+        group.pass(3_000);
+        assertThat(questions).hasValue(0);
+    }
+}
