@@ -11,7 +11,8 @@ import java.util.Set;
  * <ul>
  *   <li>Only proposed commands are applied, and none twice.
  *   <li>A command that was refused as safe to retry is never applied.
- *   <li>An acknowledged command has been applied, and no node loses it.
+ *   <li>An acknowledged command has been applied, its result is that of this execution, and no node loses it.
+ *   <li>A command of a session is not applied after its unknown outcome has become final.
  * </ul>
  */
 public final class ClientPromises {
@@ -20,7 +21,8 @@ public final class ClientPromises {
     private enum Fate {
         OPEN,
         ACKNOWLEDGED,
-        REFUSED
+        REFUSED,
+        ABANDONED
     }
 
     private final Map<Long, Fate> fates = new HashMap<>();
@@ -37,6 +39,23 @@ public final class ClientPromises {
         fates.put(serial, Fate.ACKNOWLEDGED);
         if (!positions.containsKey(serial)) {
             throw new SafetyViolation(PROMISE, "serial " + serial + " was acknowledged, but no node has applied it");
+        }
+    }
+
+    /** Records that a client received a success with this result, which must be the index of the command. */
+    public void acknowledged(long serial, long index) {
+        acknowledged(serial);
+        Long position = positions.get(serial);
+        if (position == null || position != index) {
+            throw new SafetyViolation(
+                    PROMISE, "serial " + serial + " has the result " + index + ", but it is applied at " + position);
+        }
+    }
+
+    /** Records that the unknown outcome of a command is final: if it is not applied yet, it never will be. */
+    public void settled(long serial) {
+        if (!positions.containsKey(serial)) {
+            fates.put(serial, Fate.ABANDONED);
         }
     }
 
@@ -60,6 +79,10 @@ public final class ClientPromises {
         if (fate == Fate.REFUSED) {
             throw new SafetyViolation(
                     PROMISE, "node " + node + " applies serial " + serial + ", which was refused as safe to retry");
+        }
+        if (fate == Fate.ABANDONED) {
+            throw new SafetyViolation(
+                    PROMISE, "node " + node + " applies serial " + serial + " after its outcome had become final");
         }
         Long earlier = positions.putIfAbsent(serial, index);
         if (earlier != null && earlier != index) {

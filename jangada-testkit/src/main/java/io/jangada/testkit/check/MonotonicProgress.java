@@ -15,10 +15,17 @@ public final class MonotonicProgress {
     private record Point(long term, long commit, long applied) {}
 
     private final Map<NodeId, Point> points = new HashMap<>();
+    private final Map<NodeId, Long> recovered = new HashMap<>();
 
     /** Records a start of a node, with the term on its disk. */
     public void started(NodeId node, long term) {
         points.put(node, new Point(term, 0, 0));
+        recovered.remove(node);
+    }
+
+    /** Records that a node starts with a durable state of this index. Its log may have lost these entries. */
+    public void recovered(NodeId node, long index) {
+        recovered.put(node, index);
     }
 
     /** Checks a status report. */
@@ -29,7 +36,7 @@ public final class MonotonicProgress {
         if (before != null && (now.term < before.term || now.commit < before.commit || now.applied < before.applied)) {
             throw new SafetyViolation(PROMISE, "node " + node + " went back from " + before + " to " + now);
         }
-        if (now.applied > now.commit || now.commit > status.lastIndex()) {
+        if (now.applied > Math.max(now.commit, recovered.getOrDefault(node, 0L)) || now.commit > status.lastIndex()) {
             throw new SafetyViolation(
                     PROMISE,
                     "node " + node + " reports inconsistent indexes: applied " + now.applied + ", committed "

@@ -255,9 +255,24 @@ public final class SafetyChecks {
         });
     }
 
+    /** Records that a node executes a command that is inside the command at this index, as in a session. */
+    public void executed(NodeId node, long serial, long index) {
+        check(() -> clientPromises.applied(node, serial, index));
+    }
+
+    /** Records the digest of a node's state after an entry that is not a command. */
+    public void reached(NodeId node, long index, long stateDigest) {
+        check(() -> stateMachineSafety.state(node, index, stateDigest));
+    }
+
     /** Records that a node has replaced its state by a snapshot of this index. {@code stateDigest} is its digest. */
     public void restored(NodeId node, long index, long stateDigest) {
         check(() -> stateMachineSafety.restored(node, index, stateDigest, ledger));
+    }
+
+    /** Records that a node's state machine starts with a state of this index from its own storage. */
+    public void recovered(NodeId node, long index) {
+        monotonicProgress.recovered(node, index);
     }
 
     /** Records that a query reads a node's state, which has applied {@code lastCommand} and has this digest. */
@@ -301,6 +316,16 @@ public final class SafetyChecks {
     /** Records that a client received a success for this command. */
     public void acknowledged(long serial) {
         check(() -> clientPromises.acknowledged(serial));
+    }
+
+    /** Records that a client received a success for this command, with the index of its execution as the result. */
+    public void acknowledged(long serial, long index) {
+        check(() -> clientPromises.acknowledged(serial, index));
+    }
+
+    /** Records that the unknown outcome of this command is final. */
+    public void settled(long serial) {
+        check(() -> clientPromises.settled(serial));
     }
 
     /** Records that a client was told that this command had no effect. */
@@ -357,6 +382,13 @@ public final class SafetyChecks {
     /** Returns the index of the last committed entry. */
     public long committed() {
         return ledger.last();
+    }
+
+    /** Returns the term of the committed entry at this index; 0 if none is committed there. */
+    public long committedTerm(long index) {
+        return index < 1 || index > ledger.last()
+                ? 0
+                : ledger.line(index).slot().term();
     }
 
     /** Returns the number of commands that were acknowledged to clients. */

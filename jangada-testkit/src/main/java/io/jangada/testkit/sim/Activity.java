@@ -21,6 +21,28 @@ public enum Activity {
     BOUNDED_READS,
     /** Clients read states of any age. */
     LOCAL_READS,
+    /** Clients give commands timeouts of their own, and ask for their positions. */
+    SINGLE_COMMANDS,
+    /** Clients propose several commands with one call. */
+    BATCHES,
+    /** Clients wait for barriers. */
+    BARRIERS,
+    /** Clients set and cancel replicated timers. */
+    TIMERS,
+    /** Clients submit commands in sessions. */
+    SESSIONS,
+    /** Listeners and observers are added to nodes and removed, and nodes are inspected. */
+    LISTENERS,
+    /** The settings of running nodes are changed. */
+    RECONFIGURATION,
+    /** Snapshots are exported. */
+    EXPORTS,
+    /** Nodes are closed and restarted. */
+    CLOSES,
+    /** State machines have storage of their own. */
+    DURABLE_STATE,
+    /** State machines apply several commands with one call. */
+    BATCHING_STATE,
     /** Members have different priorities. */
     PRIORITIES,
     /** Data folders have incarnations, so that a node that has lost its data is detected. */

@@ -42,6 +42,42 @@ public enum Deed {
     FURTHER_GROUP_REMOVED,
     /** The power has failed while a host created or removed a group. */
     HOST_CALL_INTERRUPTED,
+    /** A node has reported the position of a successful command. */
+    POSITION_REPORTED,
+    /** A leader has applied several commands of one call. */
+    BATCH_APPLIED,
+    /** A leader has applied thousands of commands of one call. */
+    HUGE_BATCH_APPLIED,
+    /** A barrier has ended successfully. */
+    BARRIER_PASSED,
+    /** A state machine has fired a timer. */
+    TIMER_FIRED,
+    /** A command of a session has succeeded. */
+    SESSION_COMMAND,
+    /** A session table has answered a repeated command with its stored result. */
+    SESSION_DUPLICATE,
+    /** A session table has rejected a command, because its session had ended. */
+    SESSION_EXPIRED,
+    /** A status listener was called. */
+    STATUS_REPORTED,
+    /** An observer has received an event. */
+    EVENT_OBSERVED,
+    /** A metrics listener has received a change of the role. */
+    ROLE_MEASURED,
+    /** A node has reported its progress and its contact with the leader. */
+    NODE_INSPECTED,
+    /** A running node has changed its settings. */
+    RECONFIGURED,
+    /** A node has rejected an unsafe change of its settings. */
+    RECONFIGURATION_REJECTED,
+    /** A snapshot was exported and read. */
+    SNAPSHOT_EXPORTED,
+    /** A node was closed. */
+    NODE_CLOSED,
+    /** A state machine has started with a state from its own storage. */
+    STATE_RECOVERED,
+    /** A state machine has applied several commands with one call. */
+    COMMANDS_APPLIED_TOGETHER,
     /** A node that has lost its data was rejected, or has stopped itself. */
     WIPED_REFUSED,
     /** After a membership change, the nodes that have their data were no majority. The group did not recover. */

@@ -1,11 +1,17 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.config.Limits;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
+import io.jangada.storage.PortableSnapshot;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,13 +20,19 @@ import java.util.Map;
 /** Runs the production node in a simulation. The only class of the simulator that depends on its implementation. */
 public final class LocalNodeProcess implements SimProcess {
     private static final int INBOX_CAPACITY = 512;
+    private static final int LARGE_INBOX_CAPACITY = 8_192;
     private static final int MAX_UNAPPLIED = 5_000;
 
-    private final LocalNode<Long> node;
+    private final RaftNode<Long> node;
     private final Map<Part, Worker> workers = new EnumMap<>(Part.class);
 
-    private LocalNodeProcess(LocalNode<Long> node) {
-        this.node = node;
+    private LocalNodeProcess(LocalNode<Long> node, SnapshotStore snapshots) {
+        this.node = new ForwardingNode<>(node) {
+            @Override
+            public InputStream exportSnapshot(SnapshotMeta snapshot) {
+                return PortableSnapshot.export(snapshots, snapshot);
+            }
+        };
         List<Worker> all = node.workers();
         Part[] parts = Part.values();
         if (all.size() != parts.length) {
@@ -37,11 +49,17 @@ public final class LocalNodeProcess implements SimProcess {
         Duration timeout = Duration.ofNanos(4 * machine.config().timing().electionTimeoutMaxNanos());
         int entries = machine.snapshotEntries();
         SnapshotPolicy policy = entries == 0 ? SnapshotPolicy.ON_REQUEST : new SnapshotPolicy(entries, Long.MAX_VALUE);
-        NodeConfig config =
-                new NodeConfig(machine.config(), GroupId.FIRST, timeout, INBOX_CAPACITY, MAX_UNAPPLIED, policy);
+        int capacity = hasLargeInbox(machine.config().limits()) ? LARGE_INBOX_CAPACITY : INBOX_CAPACITY;
+        NodeConfig config = new NodeConfig(machine.config(), GroupId.FIRST, timeout, capacity, MAX_UNAPPLIED, policy);
         LocalNode.Ports ports =
                 new LocalNode.Ports(machine.storage(), machine.snapshots(), machine.transport(), machine.clock());
-        return new LocalNodeProcess(LocalNode.assemble(config, ports, machine.stateMachine(), machine.seed()));
+        return new LocalNodeProcess(
+                LocalNode.assemble(config, ports, machine.stateMachine(), machine.seed()), machine.snapshots());
+    }
+
+    /** Returns whether a node with these limits can queue thousands of commands. */
+    static boolean hasLargeInbox(Limits limits) {
+        return limits.equals(Limits.DEFAULT);
     }
 
     private Worker worker(Part part) {

@@ -28,6 +28,7 @@ final class SimClients {
     private final SimWorld world;
     private final List<SimNode> nodes;
     private final SimRandom chance;
+    private final SimApplication application;
     private final HistoryRecorder<Op, String> recorder;
     private final List<Request> open = new ArrayList<>();
     private final List<CompletableFuture<Boolean>> answers = new ArrayList<>();
@@ -45,9 +46,15 @@ final class SimClients {
         this.chance = world.chance().fork("clients");
         this.recorder = new HistoryRecorder<>(world.scheduler()::now);
         this.sameNodeProbability = chance.pick(List.of(0.0, 0.5, 0.9));
+        this.application = new SimApplication(world, nodes, () -> nextSerial++, this::lost);
+    }
+
+    SimApplication application() {
+        return application;
     }
 
     void start() {
+        application.start();
         for (int i = 0; i < world.plan().clients(); i++) {
             think(nextClient++, chance.pick(nodes));
         }
@@ -56,6 +63,7 @@ final class SimClients {
     /** Ends the workload: no client starts another operation. */
     void stop() {
         stopped = true;
+        application.stop();
     }
 
     /** Ends the open requests to a stopped node with an unknown outcome. */
@@ -108,7 +116,7 @@ final class SimClients {
             return;
         }
         SimNode node = chance.chance(sameNodeProbability) ? last : anyNode();
-        if (!node.isUp()) {
+        if (!node.isUp() || application.takeTurn(node)) {
             think(client, node);
             return;
         }
@@ -175,7 +183,7 @@ final class SimClients {
         trace(node, serial, client, put, " ?");
         answers.add(target.propose(command.encode()).handle((index, failure) -> {
             if (failure == null) {
-                world.checks().acknowledged(serial);
+                world.checks().acknowledged(serial, index);
                 world.checks().told(world.scheduler().now(), index);
                 request.succeeded(RegisterModel.DONE);
             } else {
@@ -198,7 +206,10 @@ final class SimClients {
         long asked = world.scheduler().now();
         long ledTerm = node.ledTerm();
         long latestTerm = world.checks().latestLedTerm();
-        answers.add(target.read(level, () -> stateMachine.query(key)).handle((view, failure) -> {
+        CompletableFuture<SimStateMachine.View> answer = level == ReadLevel.LINEARIZABLE && chance.chance(0.2)
+                ? target.read(() -> stateMachine.query(key))
+                : target.read(level, () -> stateMachine.query(key));
+        answers.add(answer.handle((view, failure) -> {
             if (failure == null) {
                 count(level);
                 if (ledTerm > 0 && node.ledTerm() == ledTerm) {

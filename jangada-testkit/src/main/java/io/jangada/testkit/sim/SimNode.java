@@ -133,7 +133,7 @@ final class SimNode {
         if (stores == null) {
             return;
         }
-        stateMachine = new SimStateMachine(id, world);
+        stateMachine = stateMachine.restarted();
         Pause pause = new Pause(world);
         Machine machine = new Machine(
                 config(),
@@ -252,6 +252,7 @@ final class SimNode {
         world.trace().on(id, 5, () -> "WIPED");
         disk = new NodeDisk(id, world.chance().fork("disk of the impostor " + id), world.plan());
         host.wipe();
+        stateMachine = new SimStateMachine(id, world);
         wiped = true;
         world.checks().wiped(id);
     }

@@ -1,10 +1,12 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.api.BatchingStateMachine;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.Digest;
 import io.jangada.testkit.check.SafetyChecks;
@@ -23,37 +25,107 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/** A state machine with a few registers and a digest of all applied commands. The result of a command is its index. */
-final class SimStateMachine implements StateMachine<Long> {
+/**
+ * A state machine with a few registers, timers, sessions, and a digest of all applied commands. The result of a command
+ * is its index. Depending on the plan, it is durable and applies batches.
+ */
+sealed class SimStateMachine implements StateMachine<Long> {
 
     /** The result of a query. */
     record View(String value, long lastCommand, long digest) {}
 
     private final NodeId node;
+    private final SimWorld world;
     private final SafetyChecks checks;
-    private final Coverage coverage;
     private final int ballastBytes;
     /** True if snapshots have no files, so that a receiver cannot skip the ballast. */
     private final boolean alwaysWhole;
 
     private final TreeMap<Integer, Long> registers = new TreeMap<>();
+    private final TimerState timers;
+    private final SessionState sessions;
+    private final StateStore store;
+    /** The position of the state at the start; null unless the node has asked for it and the state is durable. */
+    private @Nullable LogPosition recovered;
+
     private BitSet serials = new BitSet();
     private long digest;
     private long lastIndex;
 
+    /** Creates a state machine with empty storage. */
     SimStateMachine(NodeId node, SimWorld world) {
+        this(node, world, new StateStore(node, world));
+    }
+
+    private SimStateMachine(NodeId node, SimWorld world, StateStore store) {
         this.node = node;
+        this.world = world;
+        this.store = store;
+        this.timers = new TimerState(node, world);
+        this.sessions = new SessionState(world, this::execute);
         this.checks = world.checks();
-        this.coverage = world.stats().coverage();
         this.ballastBytes = world.plan().operations().ballastBytes();
         this.alwaysWhole = world.plan().has(Activity.SLOW_SNAPSHOTS);
     }
 
+    /** Returns the state machine for the next process of this node. It shares only the storage with this one. */
+    SimStateMachine restarted() {
+        return world.plan().has(Activity.BATCHING_STATE)
+                ? new Batching(node, world, store)
+                : new SimStateMachine(node, world, store);
+    }
+
+    /** Loads the stored state. If a wrapper hides this method, the state machine is in memory, as its node assumes. */
+    @Override
+    public long lastApplied() {
+        if (recovered == null && world.plan().has(Activity.DURABLE_STATE)) {
+            StateStore.Stored stored = store.recover();
+            recovered = stored == null ? new LogPosition(0, 0) : stored.position();
+            if (stored != null) {
+                load(stored);
+            }
+        }
+        return recovered == null ? 0 : recovered.index();
+    }
+
+    private void load(StateStore.Stored stored) {
+        world.stats().deed(Deed.STATE_RECOVERED);
+        checks.recovered(node, stored.position().index());
+        world.trace().on(node, stored.position().index(), () -> "state of " + stored.position() + " recovered");
+        try {
+            decode(
+                    stored.position().index(),
+                    stored.position().term(),
+                    stored.state().get());
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot read a state from memory", e);
+        }
+    }
+
+    @Override
+    public long lastAppliedTerm() {
+        return lastApplied() == 0 || recovered == null ? 0 : recovered.term();
+    }
+
+    @Override
+    public void batchApplied(long index, long term) {
+        if (recovered != null) {
+            store.write(index, term, this::encode);
+        }
+    }
+
     @Override
     public Long apply(long index, long term, byte[] command) {
+        store.changing();
         SimCommand decoded = SimCommand.decode(command);
-        registers.put(decoded.key(), decoded.serial());
+        switch (decoded.kind()) {
+            case PUT -> registers.put(decoded.key(), decoded.serial());
+            case NOTE -> {}
+            case TIMER -> timers.apply(decoded, command);
+            case SESSION -> digest = Digest.mix(digest, sessions.apply(index, term, SimCommand.bodyOf(command)));
+        }
         serials.set((int) decoded.serial());
         digest = Digest.mix(Digest.mix(digest, index), Digest.of(command));
         lastIndex = index;
@@ -61,11 +133,31 @@ final class SimStateMachine implements StateMachine<Long> {
         return index;
     }
 
+    /** Executes the command of a session. */
+    private long execute(long serial, long index) {
+        serials.set((int) serial);
+        checks.executed(node, serial, index);
+        return index;
+    }
+
+    @Override
+    public long nextTimerMillis() {
+        return timers.reportNext();
+    }
+
+    @Override
+    public void timeReached(long index, long term, long epochMillis) {
+        store.changing();
+        digest = Digest.mix(Digest.mix(digest, index), timers.fire(index, epochMillis));
+        lastIndex = index;
+        checks.reached(node, index, digest);
+    }
+
     /** Returns true for every fourth command, so that a nearly full disk accepts some commands and rejects others. */
     @Override
     public boolean freesSpace(byte[] command) {
         boolean frees = SimCommand.decode(command).serial() % 4 == 0;
-        coverage.used(RaftConfig.class, "freesSpace", frees);
+        world.stats().coverage().used(RaftConfig.class, "freesSpace", frees);
         return frees;
     }
 
@@ -118,6 +210,10 @@ final class SimStateMachine implements StateMachine<Long> {
             byte[] known = serials.toByteArray();
             out.writeInt(known.length);
             out.write(known);
+            timers.writeTo(out);
+            if (world.plan().has(Activity.SESSIONS)) {
+                sessions.writeTo(out);
+            }
             out.write(new byte[ballastBytes]);
         } catch (IOException e) {
             throw new IllegalStateException("cannot write a snapshot to memory", e);
@@ -138,6 +234,12 @@ final class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public void restore(long index, long term, InputStream state) throws IOException {
+        store.changing();
+        decode(index, term, state);
+        batchApplied(index, term);
+    }
+
+    private void decode(long index, long term, InputStream state) throws IOException {
         DataInputStream in = new DataInputStream(state);
         digest = in.readLong();
         lastIndex = in.readLong();
@@ -146,6 +248,10 @@ final class SimStateMachine implements StateMachine<Long> {
             registers.put(in.readInt(), in.readLong());
         }
         serials = BitSet.valueOf(in.readNBytes(in.readInt()));
+        timers.readFrom(in);
+        if (world.plan().has(Activity.SESSIONS)) {
+            sessions.readFrom(index, term, in);
+        }
         if (in.readAllBytes().length != ballastBytes) {
             throw new IOException("the snapshot of entry " + index + " has a wrong length");
         }
@@ -165,6 +271,14 @@ final class SimStateMachine implements StateMachine<Long> {
         return all;
     }
 
+    TimerState timers() {
+        return timers;
+    }
+
+    SessionState sessions() {
+        return sessions;
+    }
+
     long digest() {
         return digest;
     }
@@ -172,5 +286,27 @@ final class SimStateMachine implements StateMachine<Long> {
     /** Returns the index of the last command. */
     long lastIndex() {
         return lastIndex;
+    }
+
+    /** The same state machine with one call for several commands. */
+    private static final class Batching extends SimStateMachine implements BatchingStateMachine<Long> {
+        private static final int MAX_COMMANDS = 1_024;
+
+        Batching(NodeId node, SimWorld world, StateStore store) {
+            super(node, world, store);
+        }
+
+        @Override
+        public List<Long> applyAll(List<Entry> commands) {
+            if (commands.isEmpty() || commands.size() > MAX_COMMANDS) {
+                throw new IllegalArgumentException("the node applies a batch of " + commands.size() + " commands");
+            }
+            if (commands.size() > 1) {
+                super.world.stats().deed(Deed.COMMANDS_APPLIED_TOGETHER);
+            }
+            return commands.stream()
+                    .map(command -> apply(command.index(), command.term(), command.payload()))
+                    .toList();
+        }
     }
 }

@@ -41,10 +41,11 @@ public final class Simulation {
         this.world = SimWorld.of(seed, plan, keepTrace);
         SimNetwork network = new SimNetwork(world, world.roster().ids());
         Membership initial = world.roster().initial();
-        for (NodeId id : world.roster().ids()) {
-            nodes.add(new SimNode(id, initial.isMember(id) ? initial : Membership.NONE, world, network, factory));
-        }
         this.clients = new SimClients(world, nodes);
+        SimProcess.Factory observed = clients.application().observing(factory);
+        for (NodeId id : world.roster().ids()) {
+            nodes.add(new SimNode(id, initial.isMember(id) ? initial : Membership.NONE, world, network, observed));
+        }
         this.injector = new FaultInjector(world, network, nodes, clients);
         this.operator = new SimOperator(world, nodes);
         this.furtherGroups = new FurtherGroups(world, nodes);
@@ -142,6 +143,7 @@ public final class Simulation {
 
     private String reasonToWait() {
         String reason = furtherGroups.reasonToWaitAtEnd();
+        reason = reason.isEmpty() ? clients.application().reasonToWait() : reason;
         return reason.isEmpty() ? load.reasonToWait() : reason;
     }
 

@@ -36,6 +36,7 @@ class CoverageTest {
     private static List<String> missing(Coverage coverage) {
         List<String> missing = new ArrayList<>(coverage.missingOptions(RaftConfig.class));
         missing.addAll(coverage.missingMethods(RaftHost.class));
+        missing.addAll(coverage.missingMethods(RaftNode.class));
         missing.removeAll(NOT_DRAWN);
         return missing;
     }

@@ -32,6 +32,11 @@ final class FrozenClockProcess implements SimProcess {
             long nowNanos = real.nanoTime();
             return fixedNanos == null ? nowNanos : fixedNanos;
         }
+
+        @Override
+        public long epochMillis() {
+            return real.epochMillis();
+        }
     }
 
     @Override

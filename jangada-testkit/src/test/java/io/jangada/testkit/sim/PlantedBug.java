@@ -1,6 +1,7 @@
 package io.jangada.testkit.sim;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * Bugs to inject into a node. The simulator must detect each one with one of the given checkers. A bug is either a file
@@ -87,6 +88,36 @@ enum PlantedBug {
     OLD_TERM_COMMITTED_BY_COUNTING("CommittedByOwnTerm"),
     /** A group gets an identity although a member cannot read it. */
     IDENTITY_SENT_TO_AN_OLD_VERSION("Compatibility"),
+    /** A barrier waits only for the first of the batches that are queued together. */
+    BARRIER_MISSES_A_BATCH("BarrierPromises"),
+    /** The commands of a batch take effect from the last to the first. */
+    BATCH_IN_REVERSE_ORDER("BatchOrder"),
+    /** The futures of a batch have the results of other commands. */
+    RESULTS_OF_OTHER_COMMANDS("ClientPromises"),
+    /** The position of each command has term 1. */
+    POSITION_OF_THE_FIRST_TERM("CallResults"),
+    /** A command has the request timeout of its node instead of its own. */
+    TIMEOUT_IGNORED("Deadlines"),
+    /** The session table takes a repeated command for a new one. */
+    REPETITION_NOT_RECOGNIZED("ClientPromises"),
+    /** A status listener misses the first change after it was added. */
+    STATUS_CHANGE_LOST("ListenerPromises", "Liveness"),
+    /** A status listener is called after its removal. */
+    LISTENER_NOT_REMOVED("ListenerPromises"),
+    /** A node does not report its contact with the leader. */
+    CONTACT_NOT_RECORDED("CallResults"),
+    /** A change of the settings keeps the previous request timeout. */
+    SETTING_NOT_CHANGED("Reconfiguration"),
+    /** An exported snapshot lacks its last byte. */
+    EXPORT_WITHOUT_ITS_END("CallResults"),
+    /** A closed node continues to run. */
+    CLOSE_THAT_DOES_NOTHING("ClosePromises"),
+    /** A leader writes a time that its clock has not reached. */
+    TIMERS_FIRE_EARLY("TimerPromises"),
+    /** A leader never writes its time. */
+    TIMERS_NEVER_FIRE("Liveness"),
+    /** After a restart, a node applies the last entry of a durable state machine again. */
+    ENTRY_APPLIED_AGAIN("StateMachineSafety"),
     /** Vote requests are lost, so no leader is elected. */
     NO_ELECTIONS("Liveness");
 
@@ -104,7 +135,9 @@ enum PlantedBug {
                 plan.has(Fault.WIPE)
                         && plan.has(Activity.INCARNATIONS)
                         && !plan.has(Activity.WITNESSES)
-                        && !plan.has(Activity.MIXED_VERSIONS);
+                        && !plan.has(Activity.MIXED_VERSIONS)
+                        && !plan.has(Activity.HOSTS)
+                        && (plan.nodes() == 3 || plan.nodes() == 5);
             case CLOCK_READ_ONCE_A_TURN -> plan.has(Fault.PAUSE_IN_TURN) && plan.has(Activity.LEASE_READS);
             case PROMISE_ENDED_BY_A_RESTART, LEASE_WITHOUT_END -> plan.has(Activity.LEASE_READS);
             case HOST_THAT_KEEPS_CONTACT -> plan.has(Activity.HOSTS) && plan.has(Activity.BARE_MAJORITY);
@@ -127,6 +160,18 @@ enum PlantedBug {
                         && plan.nodes() <= 2;
             case CLOSED_RUN_FORGOTTEN -> plan.has(Fault.STRAY) && plan.has(Fault.CRASH_LOOP) && plan.nodes() > 2;
             case IDENTITY_SENT_TO_AN_OLD_VERSION -> plan.has(Activity.MIXED_VERSIONS);
+            case BARRIER_MISSES_A_BATCH -> plan.has(Activity.BATCHES) && plan.has(Activity.BARRIERS);
+            case BATCH_IN_REVERSE_ORDER, RESULTS_OF_OTHER_COMMANDS -> plan.has(Activity.BATCHES);
+            case POSITION_OF_THE_FIRST_TERM, TIMEOUT_IGNORED -> plan.has(Activity.SINGLE_COMMANDS);
+            case REPETITION_NOT_RECOGNIZED -> plan.has(Activity.SESSIONS);
+            case STATUS_CHANGE_LOST, LISTENER_NOT_REMOVED, CONTACT_NOT_RECORDED -> plan.has(Activity.LISTENERS);
+            case SETTING_NOT_CHANGED -> plan.has(Activity.RECONFIGURATION);
+            case EXPORT_WITHOUT_ITS_END -> plan.has(Activity.EXPORTS);
+            case CLOSE_THAT_DOES_NOTHING -> plan.has(Activity.CLOSES);
+            case TIMERS_FIRE_EARLY, TIMERS_NEVER_FIRE -> plan.has(Activity.TIMERS);
+            case ENTRY_APPLIED_AGAIN -> plan.has(Activity.DURABLE_STATE);
+            // A durable state machine would reveal the loss at the start.
+            case DAMAGE_CUT_SILENTLY, PROMISES_FORGOTTEN -> !plan.has(Activity.DURABLE_STATE);
             default -> true;
         };
     }
@@ -135,7 +180,30 @@ enum PlantedBug {
     FaultPlan plan(long seed) {
         boolean damage =
                 this == DAMAGE_CUT_SILENTLY || this == PROMISES_FORGOTTEN || this == HEARTBEAT_COMMITS_A_REPAIRED_LOG;
+        if (this == OLD_IDENTITY_ACCEPTED) {
+            return withOnly(Fault.WIPE, FaultPlan.of(seed));
+        }
         return damage ? FaultPlan.decaying(seed) : FaultPlan.of(seed);
+    }
+
+    /** Returns a plan whose other faults cannot interrupt the sequence that this fault starts. */
+    private static FaultPlan withOnly(Fault fault, FaultPlan plan) {
+        return new FaultPlan(
+                plan.nodes(),
+                plan.timing(),
+                plan.limits(),
+                Set.of(fault),
+                plan.network(),
+                plan.disk(),
+                plan.faultIntervalNanos(),
+                plan.chaosNanos(),
+                0,
+                plan.clients(),
+                plan.keys(),
+                plan.thinkNanos(),
+                plan.maxPayloadBytes(),
+                plan.operations(),
+                plan.decay());
     }
 
     List<String> expected() {

@@ -65,6 +65,19 @@ final class PlantedBugFactory implements SimProcess.Factory {
             case PROMISE_ENDED_BY_A_RESTART -> real(machine.withClock(afterAllLeases(machine)));
             case HOST_THAT_KEEPS_CONTACT, WAITING_NODE_NOT_REPORTED -> real(machine);
             case COMMAND_TAKEN_AGAIN -> receiving(machine, new Renumbering());
+            case TIMERS_FIRE_EARLY, TIMERS_NEVER_FIRE, ENTRY_APPLIED_AGAIN -> MachineBugs.start(machine, bug);
+            case BARRIER_MISSES_A_BATCH,
+                    BATCH_IN_REVERSE_ORDER,
+                    RESULTS_OF_OTHER_COMMANDS,
+                    POSITION_OF_THE_FIRST_TERM,
+                    TIMEOUT_IGNORED,
+                    REPETITION_NOT_RECOGNIZED,
+                    STATUS_CHANGE_LOST,
+                    LISTENER_NOT_REMOVED,
+                    CONTACT_NOT_RECORDED,
+                    SETTING_NOT_CHANGED,
+                    EXPORT_WITHOUT_ITS_END,
+                    CLOSE_THAT_DOES_NOTHING -> WrongCallsNode.start(machine, bug);
             case READ_WITHOUT_A_ROUND,
                     ACKNOWLEDGED_AT_ONCE,
                     PROPOSED_TWICE,
@@ -91,7 +104,17 @@ final class PlantedBugFactory implements SimProcess.Factory {
     private static Clock afterAllLeases(Machine machine) {
         AtomicBoolean started = new AtomicBoolean();
         long wait = machine.config().timing().electionTimeoutMinNanos();
-        return () -> machine.clock().nanoTime() - (started.getAndSet(true) ? 0 : wait);
+        return new Clock() {
+            @Override
+            public long nanoTime() {
+                return machine.clock().nanoTime() - (started.getAndSet(true) ? 0 : wait);
+            }
+
+            @Override
+            public long epochMillis() {
+                return machine.clock().epochMillis();
+            }
+        };
     }
 
     /** Gives each copy of a forwarded command the request ID of another run. */

@@ -93,7 +93,8 @@ class SimulationTest {
         }
         for (Deed deed : Deed.values()) {
             long least = stats.runs() / rarity(deed);
-            if (!EXCUSES.contains(deed)) {
+            // A run with fewer seeds than the rarity can lack the deed by chance.
+            if (least > 0 && !EXCUSES.contains(deed)) {
                 assertThat(stats.count(deed))
                         .as("how often %s was achieved", deed)
                         .isGreaterThan(least);
@@ -118,6 +119,9 @@ class SimulationTest {
         return switch (deed) {
             // A node that receives a snapshot has rarely taken one of its own before.
             case SNAPSHOT_FILES_PASSED_OVER -> 100;
+            case SESSION_EXPIRED -> 20;
+            // Such a batch is expensive.
+            case HUGE_BATCH_APPLIED -> 500;
             case IDLE_LEADER_STOPPED, HOST_CALL_INTERRUPTED -> 20;
             // These need membership changes and a further condition.
             case WITNESS_PROMOTED, LATE_REMOVAL -> 200;

@@ -22,6 +22,31 @@ abstract class StateMachineWrapper implements StateMachine<Long> {
     }
 
     @Override
+    public long lastApplied() {
+        return real.lastApplied();
+    }
+
+    @Override
+    public long lastAppliedTerm() {
+        return real.lastAppliedTerm();
+    }
+
+    @Override
+    public void batchApplied(long index, long term) {
+        real.batchApplied(index, term);
+    }
+
+    @Override
+    public long nextTimerMillis() {
+        return real.nextTimerMillis();
+    }
+
+    @Override
+    public void timeReached(long index, long term, long epochMillis) {
+        real.timeReached(index, term, epochMillis);
+    }
+
+    @Override
     public Optional<StateSnapshot> snapshot() {
         return real.snapshot();
     }
