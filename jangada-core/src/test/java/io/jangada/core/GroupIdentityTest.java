@@ -4,13 +4,18 @@ import static io.jangada.core.Core.A;
 import static io.jangada.core.Core.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
+import io.jangada.core.message.Message;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
+import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A group has a random number that never changes, so that its members detect nodes of other groups. */
@@ -36,6 +41,26 @@ class GroupIdentityTest {
         core.step(new Event.PeerConnected(B, 0x333, true));
         core.timeOut();
         assertThat(membership(core).identity()).isEqualTo(ALL_FOLDERS);
+    }
+
+    /** The removed node may have an older version, which cannot read the entry that sets the identity. */
+    @Test
+    void aRemovedNodeReceivesNoEntryAfterItsRemoval() {
+        Core core = Core.settledLeader();
+        core.step(new Event.ChangeMembership(
+                1, new MembershipChange(List.of(new MembershipStep.Remove(B)), MembershipChange.ANY, true)));
+        core.sync();
+        assertThat(receivers(core.receive(AppendResponse.matched(A, Core.ME, 5, 5))))
+                .contains(A, B);
+        assertThat(membership(core).members()).containsExactly(Core.ME, A);
+        assertThat(receivers(core.propose(2))).containsExactly(A);
+    }
+
+    private static List<NodeId> receivers(Effects effects) {
+        return effects.messages().stream()
+                .filter(AppendRequest.class::isInstance)
+                .map(Message::to)
+                .toList();
     }
 
     /** A leader can crash before it has sent the identity. With another identity, the group would refuse it. */

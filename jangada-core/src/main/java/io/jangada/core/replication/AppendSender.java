@@ -38,18 +38,21 @@ final class AppendSender {
     /** Sends everything that the follower can take now. */
     void send(Peer peer, long nowNanos, Effects out) {
         if (peer.state() != State.SNAPSHOT && peer.needsSnapshot()) {
+            if (peer.isRemoved()) {
+                return; // The snapshot can contain entries after the removal.
+            }
             peer.startSnapshot();
         }
         if (peer.state() == State.SNAPSHOT) {
             peer.snapshot().proceed(source, nowNanos, out);
         }
         while (peer.canSend()) {
-            if (peer.nextIndex() > log.lastIndex()) {
+            if (peer.nextIndex() > peer.lastIndexToSend()) {
                 sendCommitOrProbe(peer, nowNanos, out);
                 return;
             }
-            List<Entry> entries =
-                    log.slice(peer.nextIndex(), log.lastIndex(), config.limits().maxAppendBytes());
+            List<Entry> entries = log.slice(
+                    peer.nextIndex(), peer.lastIndexToSend(), config.limits().maxAppendBytes());
             if (entries.isEmpty()) {
                 load(peer, out);
                 return;
@@ -64,7 +67,7 @@ final class AppendSender {
                 peer.id(),
                 term,
                 peer.nextIndex(),
-                log.lastIndex(),
+                peer.lastIndexToSend(),
                 config.limits().maxAppendBytes()));
     }
 

@@ -114,6 +114,14 @@ final class Peer {
         return removedAtIndex != 0;
     }
 
+    /**
+     * Returns the last entry that this node may receive. A removed node gets none after its removal, because later
+     * entries need to be readable only for the versions of the members.
+     */
+    long lastIndexToSend() {
+        return isRemoved() ? removedAtIndex : source.log().lastIndex();
+    }
+
     /** Returns whether a removed node needs no more messages. */
     boolean isFinished(long nowNanos) {
         return isRemoved()
