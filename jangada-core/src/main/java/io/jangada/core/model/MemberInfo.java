@@ -17,7 +17,7 @@ public record MemberInfo(String address, int priority, long incarnation) {
 
     /**
      * The priority of a member that votes but should not lead. It stands for election last, and transfers leadership at
-     * once if it wins. It serves as the leader only on request, or while no voter with a higher priority is reachable.
+     * once if it wins. It serves as the leader only on request, or while no voter with a higher priority takes over.
      */
     public static final int NEVER_LEADS = -1;
 

@@ -43,7 +43,7 @@ final class Leader extends Role {
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
 
-    Leader(Context context, Transitions transitions, boolean onRequest) {
+    Leader(Context context, Transitions transitions, boolean stays) {
         super(context, transitions);
         this.intervalNanos = context.config.timing().heartbeatIntervalNanos();
         this.replicator = new Replicator(context.config, context.log, context.term(), context.membership());
@@ -52,7 +52,7 @@ final class Leader extends Role {
         this.lease = new LeaderLease(context, rounds);
         this.proposals = new LeaderProposals(context, replicator, rounds);
         this.restore = new LeaderRestore(context, replicator, proposals);
-        this.transfer = new LeadershipTransfer(context, replicator, rounds, onRequest);
+        this.transfer = new LeadershipTransfer(context, replicator, rounds, stays);
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
         this.idle = new IdleCheck(context, rounds);

@@ -32,8 +32,8 @@ final class LeadershipTransfer {
     private final Replicator replicator;
     private final HeartbeatRounds rounds;
     private final long startNanos;
-    /** True if the previous leader has transferred its leadership to this node. */
-    private final boolean electedOnRequest;
+    /** True if this node serves whatever its priority: it got the leadership by a transfer, or succeeds itself. */
+    private final boolean stays;
 
     private long requestId;
     private NodeId target = NodeId.NONE;
@@ -50,8 +50,8 @@ final class LeadershipTransfer {
 
     private long leaveDeadlineNanos;
 
-    LeadershipTransfer(Context context, Replicator replicator, HeartbeatRounds rounds, boolean electedOnRequest) {
-        this.electedOnRequest = electedOnRequest;
+    LeadershipTransfer(Context context, Replicator replicator, HeartbeatRounds rounds, boolean stays) {
+        this.stays = stays;
         this.context = context;
         this.replicator = replicator;
         this.rounds = rounds;
@@ -120,7 +120,7 @@ final class LeadershipTransfer {
     void leaveIfUnwanted() {
         if (context.log.isOfWitness()) {
             leave();
-        } else if (priorityOf(context.self()) == MemberInfo.NEVER_LEADS && !electedOnRequest && hasVoterThatMayLead()) {
+        } else if (priorityOf(context.self()) == MemberInfo.NEVER_LEADS && !stays && hasVoterThatMayLead()) {
             leave(Leaving.IF_POSSIBLE);
         }
     }

@@ -26,6 +26,8 @@ final class Transitions {
     private final Context context;
     private final FoundingCheck founding;
     private Role role;
+    /** The latest term that this node has led since its start; -1 if there is none. */
+    private long ledTerm = -1;
 
     /** Starts as a follower that knows no leader (§5.2). */
     Transitions(Context context, FoundingCheck founding) {
@@ -79,7 +81,10 @@ final class Transitions {
     /** @param onRequest whether the previous leader has transferred its leadership to this node */
     void toLeader(boolean onRequest) {
         role.leave();
-        become(new Leader(context, this, onRequest));
+        // If no other node has led since this one, another transfer would probably fail too, and stop the group.
+        boolean stays = onRequest || context.log.lastTerm() == ledTerm;
+        ledTerm = context.term();
+        become(new Leader(context, this, stays));
     }
 
     private long electionDeadline() {
