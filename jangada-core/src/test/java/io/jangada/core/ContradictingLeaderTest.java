@@ -62,6 +62,7 @@ class ContradictingLeaderTest {
         Effects effects = core.receive(append(5, 2, 1, 2, Entry.noOp(3, 5)));
         assertThat(effects.stop()).isNull();
         assertThat(effects.promises()).isEmpty();
+        assertThat(effects.warnings()).singleElement().asString().contains("contradict committed ones");
         assertThat(core.raft.status().lastIndex()).isEqualTo(3);
     }
 

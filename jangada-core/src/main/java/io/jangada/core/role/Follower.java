@@ -127,7 +127,8 @@ final class Follower extends NonLeader {
             return;
         }
         switch (check.verdict()) {
-            case MALFORMED, CONFLICT_WITH_COMMITTED -> {}
+            case MALFORMED -> {}
+            case CONFLICT_WITH_COMMITTED -> history.ignored(message);
             case MISMATCH -> rejectUnlessRepairing(message);
             case FITS -> accept(message, check);
             case CONFLICT -> {

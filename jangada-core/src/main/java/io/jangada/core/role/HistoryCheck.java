@@ -33,6 +33,7 @@ final class HistoryCheck {
     private final Context context;
     private final RaftLog log;
     private final Map<Effects.Load, List<Entry>> waiting = new HashMap<>();
+    private boolean warned;
 
     HistoryCheck(Context context) {
         this.context = context;
@@ -95,6 +96,18 @@ final class HistoryCheck {
             }
         }
         return areEqual(leader, sent, own);
+    }
+
+    /** Reports that an append would replace committed entries, although its leader has not committed its own. */
+    void ignored(AppendRequest append) {
+        if (!warned) {
+            warned = true;
+            context.out()
+                    .warn("the leader " + append.from() + " of term " + append.term()
+                            + " sends entries that contradict committed ones of this node. They are ignored, and"
+                            + " this node stops if that leader commits them. Check whether a data folder was put"
+                            + " back from an older copy");
+        }
     }
 
     void onLoaded(Event.Loaded loaded) {
