@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.Jangada;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
@@ -120,7 +121,11 @@ final class GroupOnHost {
     }
 
     private RaftNode<Long> start(RecordedHost running) throws IOException {
-        return running.group(group, stateMachines.get()).membership(initial).start();
+        Jangada<Long> builder = running.group(group, stateMachines.get());
+        // As documented, a group that the host lists restarts without settings for its members.
+        return running.groups().contains(group)
+                ? builder.start()
+                : builder.membership(initial).start();
     }
 
     /** Returns whether the host lists the group. */
