@@ -80,6 +80,28 @@ class RestartAfterRemovalTest {
         assertLearnsAfterRestart();
     }
 
+    @Test
+    void aFormerLeaderLearnsItAlthoughItsLogHasALaterUncommittedMembership() {
+        NodeId former = leader.status().raft().self();
+        group.cutOff.add(former);
+        for (int i = 0; i < 5; i++) {
+            assertThat(leader.propose(Group.bytes("lost"))).isNotDone();
+        }
+        group.settle();
+        CompletableFuture<MembershipAt> unused = change(new MembershipStep.Demote(id));
+        CompletableFuture<MembershipAt> removed = group.elect()
+                .changeMembership(MembershipChange.of(new MembershipStep.Remove(former)), Duration.ofSeconds(5));
+        group.pass(10_000);
+        assertThat(removed).isCompleted();
+        assertThat(removed.join().index())
+                .isLessThan(leader.status().raft().membership().index());
+
+        group.cutOff.clear();
+        group.pass(2_500);
+
+        assertThat(leader.status().removed()).isTrue();
+    }
+
     private void loseMessagesOfTheLeaderTo(NodeId node) {
         group.lost = message -> message.to().equals(node)
                 && message.from().equals(leader.status().raft().self());

@@ -169,11 +169,13 @@ final class RemovalCheck {
         if (!own.membership().isMember(context.self())) {
             own = context.memberships.at(own.index() - 1);
         }
+        boolean fromLeader = answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
         if (hasThisFolder(own)) {
-            return answer.index() > own.index();
+            // A later leader may have replaced the entries of this node, so its memberships can have lower indexes.
+            return answer.index() > own.index()
+                    || (fromLeader && answer.term() > context.log.last().term());
         }
         // This node may still lack the entry that adds it. Only a current leader certainly has that entry.
-        boolean fromLeader = answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
         // If the entry was lost with its leader, the node waits for the next attempt. Index 0 is from its settings.
         return fromLeader && (answer.refusal() == ChangeRefusal.NOT_A_MEMBER || lastCommittedWith(context.self()) > 0);
     }
