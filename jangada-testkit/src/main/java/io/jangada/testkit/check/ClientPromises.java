@@ -2,6 +2,7 @@ package io.jangada.testkit.check;
 
 import io.jangada.core.model.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -27,6 +28,21 @@ public final class ClientPromises {
 
     private final Map<Long, Fate> fates = new HashMap<>();
     private final Map<Long, Long> positions = new HashMap<>();
+    /** The commands that were applied before a backup replaced the state. */
+    private final Set<Long> replaced = new HashSet<>();
+
+    private final RestorePromises restores = new RestorePromises(this::stateReplaced);
+
+    /** Records that a backup has replaced the state. It discards earlier commands, and sessions may repeat them. */
+    void stateReplaced() {
+        replaced.addAll(positions.keySet());
+        fates.replaceAll((serial, fate) -> fate == Fate.ABANDONED ? Fate.OPEN : fate);
+    }
+
+    /** Returns the checker of the restores. */
+    RestorePromises restores() {
+        return restores;
+    }
 
     public void proposed(long serial) {
         if (fates.putIfAbsent(serial, Fate.OPEN) != null) {
@@ -46,7 +62,7 @@ public final class ClientPromises {
     public void acknowledged(long serial, long index) {
         acknowledged(serial);
         Long position = positions.get(serial);
-        if (position == null || position != index) {
+        if (position == null || (position != index && !replaced.contains(serial))) {
             throw new SafetyViolation(
                     PROMISE, "serial " + serial + " has the result " + index + ", but it is applied at " + position);
         }
@@ -63,7 +79,7 @@ public final class ClientPromises {
     public void refused(long serial) {
         fates.put(serial, Fate.REFUSED);
         Long position = positions.get(serial);
-        if (position != null) {
+        if (position != null && !replaced.contains(serial)) {
             throw new SafetyViolation(
                     PROMISE, "serial " + serial + " was refused as safe to retry, but it is applied at " + position);
         }
@@ -75,6 +91,10 @@ public final class ClientPromises {
         if (fate == null) {
             throw new SafetyViolation(
                     PROMISE, "node " + node + " applies serial " + serial + ", which no client proposed");
+        }
+        restores.applied(index);
+        if (replaced.contains(serial)) {
+            return;
         }
         if (fate == Fate.REFUSED) {
             throw new SafetyViolation(
@@ -94,7 +114,7 @@ public final class ClientPromises {
     /** Checks the final state of a node, which holds exactly these serial numbers. */
     public void survived(NodeId node, Set<Long> serials) {
         fates.forEach((serial, fate) -> {
-            if (fate == Fate.ACKNOWLEDGED && !serials.contains(serial)) {
+            if (fate == Fate.ACKNOWLEDGED && !serials.contains(serial) && !replaced.contains(serial)) {
                 throw new SafetyViolation(PROMISE, "acknowledged serial " + serial + " is lost on node " + node);
             }
         });

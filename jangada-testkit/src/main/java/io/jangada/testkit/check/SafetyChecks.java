@@ -158,6 +158,7 @@ public final class SafetyChecks {
             for (Entry entry : batch.entries()) {
                 logMatching.written(entry.index(), disk.written(entry.index()), disk.writtenTerm(entry.index() - 1));
                 memberships.written(entry);
+                restores().written(entry);
             }
         });
     }
@@ -296,6 +297,11 @@ public final class SafetyChecks {
     /** Returns whether this node has lost the snapshot before its log. */
     public boolean lacksBeginning(NodeId node) {
         return snapshotSafety.lacksBeginning(node);
+    }
+
+    /** Returns the checker of restores. Call its methods in {@link #check}. */
+    public RestorePromises restores() {
+        return clientPromises.restores();
     }
 
     /** Returns the latest term that has had a leader. */

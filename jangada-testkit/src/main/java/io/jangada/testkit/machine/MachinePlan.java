@@ -45,7 +45,8 @@ final class MachinePlan {
     private static Operations operations(Operations usual, SimRandom chance) {
         Set<Activity> activities = EnumSet.of(Activity.SNAPSHOTS);
         activities.addAll(usual.activities());
-        activities.removeAll(Set.of(Activity.WITNESSES, Activity.NO_FORWARDING, Activity.SLOW_SNAPSHOTS));
+        activities.removeAll(
+                Set.of(Activity.RESTORES, Activity.WITNESSES, Activity.NO_FORWARDING, Activity.SLOW_SNAPSHOTS));
         return new Operations(
                 activities,
                 usual.spares(),

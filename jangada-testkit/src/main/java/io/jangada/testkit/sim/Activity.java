@@ -37,6 +37,8 @@ public enum Activity {
     RECONFIGURATION,
     /** Snapshots are exported. */
     EXPORTS,
+    /** Intact, damaged and foreign backups are restored. */
+    RESTORES,
     /** Nodes are closed and restarted. */
     CLOSES,
     /** State machines have storage of their own. */

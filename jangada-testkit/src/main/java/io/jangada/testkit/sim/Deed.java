@@ -72,6 +72,16 @@ public enum Deed {
     RECONFIGURATION_REJECTED,
     /** A snapshot was exported and read. */
     SNAPSHOT_EXPORTED,
+    /** A call has replaced the state by a backup. */
+    BACKUP_RESTORED,
+    /** A restore has ended while its deciding entry was in the log. */
+    RESTORE_OUTCOME_UNKNOWN,
+    /** A restore has failed on a checksum or at the end of its stream. */
+    DAMAGED_BACKUP_REJECTED,
+    /** A state machine has rejected a backup. */
+    TRIAL_FAILED,
+    /** A durable state machine has started with the state of a trial. */
+    TRIAL_RECOVERED,
     /** A node was closed. */
     NODE_CLOSED,
     /** A state machine has started with a state from its own storage. */

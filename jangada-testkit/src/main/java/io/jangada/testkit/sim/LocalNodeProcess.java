@@ -3,6 +3,7 @@ package io.jangada.testkit.sim;
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.config.Limits;
 import io.jangada.core.model.SnapshotMeta;
@@ -16,6 +17,8 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Runs the production node in a simulation. The only class of the simulator that depends on its implementation. */
 public final class LocalNodeProcess implements SimProcess {
@@ -23,10 +26,12 @@ public final class LocalNodeProcess implements SimProcess {
     private static final int LARGE_INBOX_CAPACITY = 8_192;
     private static final int MAX_UNAPPLIED = 5_000;
 
+    private final LocalNode<Long> local;
     private final RaftNode<Long> node;
     private final Map<Part, Worker> workers = new EnumMap<>(Part.class);
 
     private LocalNodeProcess(LocalNode<Long> node, SnapshotStore snapshots) {
+        this.local = node;
         this.node = new ForwardingNode<>(node) {
             @Override
             public InputStream exportSnapshot(SnapshotMeta snapshot) {
@@ -78,6 +83,11 @@ public final class LocalNodeProcess implements SimProcess {
     @Override
     public void onWork(Part part, Runnable signal) {
         worker(part).onWork(signal);
+    }
+
+    @Override
+    public CompletableFuture<Long> restore(Backup backup, Executor reader, Duration timeout) {
+        return local.restore(backup, reader, timeout).future();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada.testkit.sim;
 import io.jangada.api.RaftNode;
 import io.jangada.api.RuntimeSettings;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.spi.Backup;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.BarrierPromises;
 import io.jangada.testkit.check.Digest;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,11 @@ final class ObservedProcess implements SimProcess {
     @Override
     public RaftNode<Long> node() {
         return real.node();
+    }
+
+    @Override
+    public CompletableFuture<Long> restore(Backup backup, Executor reader, Duration timeout) {
+        return real.restore(backup, reader, timeout);
     }
 
     /** Returns the node for calls that count in the {@link Coverage}. */

@@ -26,6 +26,7 @@ final class SimApplication {
     private final SimProposals proposals;
     private final SimSessions sessions;
     private final SimMaintenance maintenance;
+    private final SimRestores restores;
     /** The latest process of each node. */
     private final Map<NodeId, ObservedProcess> processes = new TreeMap<>();
     /** The times that nodes have read from their wall clocks while they led. */
@@ -41,7 +42,9 @@ final class SimApplication {
      * @param serials returns a new serial number for each command
      * @param lost called after a node has been closed
      */
-    SimApplication(SimWorld world, List<SimNode> nodes, LongSupplier serials, Consumer<SimNode> lost) {
+    SimApplication(
+            SimWorld world, List<SimNode> nodes, LongSupplier serials, Consumer<SimNode> lost, SimRestores restores) {
+        this.restores = restores;
         this.world = world;
         this.nodes = nodes;
         this.chance = world.chance().fork("application");
@@ -112,6 +115,8 @@ final class SimApplication {
     void start() {
         repeat(Activity.RECONFIGURATION, 2, maintenance::reconfigure);
         repeat(Activity.EXPORTS, 8, maintenance::export);
+        repeat(Activity.RESTORES, 8, restores::save);
+        repeat(Activity.RESTORES, 4, process -> ifSupported(leaderOr(process), restores::restore));
         repeat(Activity.CLOSES, 10, this::closeAndRestart);
     }
 
@@ -165,6 +170,14 @@ final class SimApplication {
                 .toList();
         List<ObservedProcess> choices = members.isEmpty() || chance.chance(0.05) ? alive : members;
         return choices.isEmpty() ? null : chance.pick(choices);
+    }
+
+    /** Returns mostly a process that considers itself the leader, and otherwise this one. */
+    private ObservedProcess leaderOr(ObservedProcess other) {
+        List<ObservedProcess> leaders = processes.values().stream()
+                .filter(process -> process.isAlive() && process.host().leads())
+                .toList();
+        return leaders.isEmpty() || chance.chance(0.05) ? other : chance.pick(leaders);
     }
 
     private void burst(ObservedProcess process) {

@@ -46,7 +46,8 @@ final class SimClients {
         this.chance = world.chance().fork("clients");
         this.recorder = new HistoryRecorder<>(world.scheduler()::now);
         this.sameNodeProbability = chance.pick(List.of(0.0, 0.5, 0.9));
-        this.application = new SimApplication(world, nodes, () -> nextSerial++, this::lost);
+        this.application =
+                new SimApplication(world, nodes, () -> nextSerial++, this::lost, new SimRestores(world, recorder));
     }
 
     SimApplication application() {

@@ -1,7 +1,11 @@
 package io.jangada.testkit.sim;
 
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Transport;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * A running node. The simulator calls its parts one by one, instead of their production threads.
@@ -35,6 +39,16 @@ public interface SimProcess {
 
     /** Returns the node for its users. */
     RaftNode<Long> node();
+
+    /**
+     * Starts {@link RaftNode#restoreSnapshot} without blocking. The result is the index at which the state is replaced.
+     *
+     * @param reader runs the calls of the backup
+     * @throws UnsupportedOperationException if the node cannot restore backups
+     */
+    default CompletableFuture<Long> restore(Backup backup, Executor reader, Duration timeout) {
+        throw new UnsupportedOperationException(getClass() + " cannot restore backups");
+    }
 
     /** Starts a node on a machine. */
     @FunctionalInterface

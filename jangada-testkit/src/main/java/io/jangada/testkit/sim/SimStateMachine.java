@@ -9,6 +9,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.Digest;
+import io.jangada.testkit.check.RestorePromises;
 import io.jangada.testkit.check.SafetyChecks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -92,6 +93,10 @@ sealed class SimStateMachine implements StateMachine<Long> {
 
     private void load(StateStore.Stored stored) {
         world.stats().deed(Deed.STATE_RECOVERED);
+        long index = stored.position().index();
+        if (checks.restores().sourceAt(index, checks.committedTerm(index)) == RestorePromises.Source.TRIAL) {
+            world.stats().deed(Deed.TRIAL_RECOVERED);
+        }
         checks.recovered(node, stored.position().index());
         world.trace().on(node, stored.position().index(), () -> "state of " + stored.position() + " recovered");
         try {
@@ -255,14 +260,30 @@ sealed class SimStateMachine implements StateMachine<Long> {
         if (in.readAllBytes().length != ballastBytes) {
             throw new IOException("the snapshot of entry " + index + " has a wrong length");
         }
+        RestorePromises.Source source = checks.restores().sourceAt(index, checks.committedTerm(index));
+        if (source == RestorePromises.Source.TRIAL) {
+            // No entry gives this digest, so the checkers report each use of this state.
+            digest = ~digest;
+            return;
+        }
+        if (source == RestorePromises.Source.DECISION && lastIndex < index) {
+            checks.check(() -> checks.restores().replaced(index, term, digest));
+            digest = Digest.mix(digest, index);
+            lastIndex = index;
+            checks.reached(node, index, digest);
+        }
         checks.restored(node, index, digest);
     }
 
     /** Returns the value of a register, in the format of the history. */
     View query(int key) {
         checks.looked(node, lastIndex, digest);
+        return new View(valueOf(key), lastIndex, digest);
+    }
+
+    String valueOf(int key) {
         Long serial = registers.get(key);
-        return new View(serial == null ? "" : SimCommand.valueName(serial), lastIndex, digest);
+        return serial == null ? "" : SimCommand.valueName(serial);
     }
 
     Set<Long> serials() {

@@ -66,6 +66,7 @@ enum Version {
     /** Reports a new connection to a peer of this version, as the production transport does. */
     void greet(MessageReceiver receiver, NodeId peer, long incarnation) {
         receiver.peerReadsWitnesses(peer, this != FIRST_RELEASE);
+        receiver.peerReadsRestores(peer, this == CURRENT);
         receiver.peerConnected(peer, incarnation, this != FIRST_RELEASE);
     }
 

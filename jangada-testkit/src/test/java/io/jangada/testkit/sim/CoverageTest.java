@@ -17,9 +17,6 @@ import org.junit.jupiter.api.Test;
 class CoverageTest {
     private static final int SEEDS = 1_000;
 
-    /** The names that the simulator does not draw yet. */
-    private static final List<String> NOT_DRAWN = List.of("RaftNode.restoreSnapshot(InputStream, Duration)");
-
     @Test
     void theFirstSeedsExerciseEveryMethodAndOption() {
         SimStats stats = new SimStats();
@@ -37,7 +34,6 @@ class CoverageTest {
         List<String> missing = new ArrayList<>(coverage.missingOptions(RaftConfig.class));
         missing.addAll(coverage.missingMethods(RaftHost.class));
         missing.addAll(coverage.missingMethods(RaftNode.class));
-        missing.removeAll(NOT_DRAWN);
         return missing;
     }
 

@@ -118,6 +118,12 @@ enum PlantedBug {
     TIMERS_NEVER_FIRE("Liveness"),
     /** After a restart, a node applies the last entry of a durable state machine again. */
     ENTRY_APPLIED_AGAIN("StateMachineSafety"),
+    /** A restore reports that it had no effect, although its deciding entry is in the log. */
+    FAILED_RESTORE_TAKES_EFFECT("RestorePromises"),
+    /** The leader acknowledges commands while it reads a backup, which then discards them. */
+    COMMANDS_ACCEPTED_IN_A_RESTORE("RestorePromises"),
+    /** The state machine keeps the half-restored state of a backup that it has rejected. */
+    TRIAL_NOT_UNDONE("StateMachineSafety", "FreshReads", "ClientPromises"),
     /** Vote requests are lost, so no leader is elected. */
     NO_ELECTIONS("Liveness");
 
@@ -167,6 +173,10 @@ enum PlantedBug {
             case STATUS_CHANGE_LOST, LISTENER_NOT_REMOVED, CONTACT_NOT_RECORDED -> plan.has(Activity.LISTENERS);
             case SETTING_NOT_CHANGED -> plan.has(Activity.RECONFIGURATION);
             case EXPORT_WITHOUT_ITS_END -> plan.has(Activity.EXPORTS);
+            case FAILED_RESTORE_TAKES_EFFECT -> plan.has(Activity.RESTORES);
+            case COMMANDS_ACCEPTED_IN_A_RESTORE ->
+                plan.has(Activity.RESTORES) && !plan.has(Activity.HOSTS) && !plan.has(Activity.CLOSES);
+            case TRIAL_NOT_UNDONE -> plan.has(Activity.RESTORES) && !plan.has(Activity.WITNESSES);
             case CLOSE_THAT_DOES_NOTHING -> plan.has(Activity.CLOSES);
             case TIMERS_FIRE_EARLY, TIMERS_NEVER_FIRE -> plan.has(Activity.TIMERS);
             case ENTRY_APPLIED_AGAIN -> plan.has(Activity.DURABLE_STATE);

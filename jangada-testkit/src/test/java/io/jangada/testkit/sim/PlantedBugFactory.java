@@ -64,6 +64,8 @@ final class PlantedBugFactory implements SimProcess.Factory {
             case CLOCK_READ_ONCE_A_TURN -> FrozenClockProcess.start(machine);
             case PROMISE_ENDED_BY_A_RESTART -> real(machine.withClock(afterAllLeases(machine)));
             case HOST_THAT_KEEPS_CONTACT, WAITING_NODE_NOT_REPORTED -> real(machine);
+            case FAILED_RESTORE_TAKES_EFFECT, COMMANDS_ACCEPTED_IN_A_RESTORE, TRIAL_NOT_UNDONE ->
+                new WrongRestoreProcess(machine, bug);
             case COMMAND_TAKEN_AGAIN -> receiving(machine, new Renumbering());
             case TIMERS_FIRE_EARLY, TIMERS_NEVER_FIRE, ENTRY_APPLIED_AGAIN -> MachineBugs.start(machine, bug);
             case BARRIER_MISSES_A_BATCH,

@@ -120,6 +120,9 @@ class SimulationTest {
             // A node that receives a snapshot has rarely taken one of its own before.
             case SNAPSHOT_FILES_PASSED_OVER -> 100;
             case SESSION_EXPIRED -> 20;
+            case DAMAGED_BACKUP_REJECTED, TRIAL_FAILED -> 30;
+            // These need a fault in the last milliseconds of a restore.
+            case RESTORE_OUTCOME_UNKNOWN, TRIAL_RECOVERED -> 500;
             // Such a batch is expensive.
             case HUGE_BATCH_APPLIED -> 500;
             case IDLE_LEADER_STOPPED, HOST_CALL_INTERRUPTED -> 20;

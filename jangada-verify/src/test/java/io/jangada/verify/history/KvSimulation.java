@@ -87,7 +87,8 @@ final class KvSimulation implements SimLoad {
         faults.remove(Fault.WIPE);
         Operations operations = usual.operations();
         Set<Activity> activities = new HashSet<>(operations.activities());
-        activities.removeAll(Set.of(Activity.WITNESSES, Activity.NO_FORWARDING, Activity.SLOW_SNAPSHOTS));
+        activities.removeAll(
+                Set.of(Activity.RESTORES, Activity.WITNESSES, Activity.NO_FORWARDING, Activity.SLOW_SNAPSHOTS));
         return new FaultPlan(
                 usual.nodes(),
                 usual.timing(),
