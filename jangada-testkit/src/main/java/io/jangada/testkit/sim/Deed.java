@@ -84,6 +84,8 @@ public enum Deed {
     TRIAL_RECOVERED,
     /** A node was closed. */
     NODE_CLOSED,
+    /** A node that was idle before its crash has answered a read with all its commands right after its start. */
+    READ_AFTER_RESTART,
     /** A state machine has started with a state from its own storage. */
     STATE_RECOVERED,
     /** A state machine has applied several commands with one call. */

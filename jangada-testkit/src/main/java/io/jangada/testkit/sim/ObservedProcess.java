@@ -30,6 +30,7 @@ final class ObservedProcess implements SimProcess {
     private final SimStateMachine state;
     private final BarrierPromises barriers;
     private final SimListeners listeners;
+    private final RestartReads restartReads;
     private final List<String> open = new ArrayList<>();
     private final long startNanos;
     private @Nullable RuntimeSettings settings;
@@ -43,6 +44,7 @@ final class ObservedProcess implements SimProcess {
         this.state = host.stateMachine();
         this.barriers = new BarrierPromises(host.id());
         this.listeners = new SimListeners(world, host.id(), client);
+        this.restartReads = new RestartReads(world);
         this.startNanos = world.scheduler().now();
     }
 
@@ -52,6 +54,7 @@ final class ObservedProcess implements SimProcess {
         if (part == Part.LOOP) {
             listeners.compare();
         }
+        restartReads.turned(part, this);
         return nextNanos;
     }
 
@@ -97,6 +100,10 @@ final class ObservedProcess implements SimProcess {
 
     SimListeners listeners() {
         return listeners;
+    }
+
+    RestartReads restartReads() {
+        return restartReads;
     }
 
     /** Returns whether this process has not ended. */

@@ -87,7 +87,10 @@ final class SimApplication {
         host.stateMachine().timers().expectTimes(leaderTimes);
         SimProcess real = factory.start(machine.withClock(new ObservedClock(machine.clock())));
         ObservedProcess process = new ObservedProcess(world, host, machine, real);
-        processes.put(id, process);
+        ObservedProcess previous = processes.put(id, process);
+        if (previous != null) {
+            previous.restartReads().check(process);
+        }
         return process;
     }
 

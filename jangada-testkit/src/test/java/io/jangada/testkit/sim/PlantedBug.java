@@ -124,6 +124,8 @@ enum PlantedBug {
     COMMANDS_ACCEPTED_IN_A_RESTORE("RestorePromises"),
     /** The state machine keeps the half-restored state of a backup that it has rejected. */
     TRIAL_NOT_UNDONE("StateMachineSafety", "FreshReads", "ClientPromises"),
+    /** A starting node ignores the commit index on its disk, and waits for a leader. */
+    COMMIT_INDEX_NOT_RECOVERED("RestartReads"),
     /** Vote requests are lost, so no leader is elected. */
     NO_ELECTIONS("Liveness");
 
@@ -179,6 +181,7 @@ enum PlantedBug {
             case TRIAL_NOT_UNDONE -> plan.has(Activity.RESTORES) && !plan.has(Activity.WITNESSES);
             case CLOSE_THAT_DOES_NOTHING -> plan.has(Activity.CLOSES);
             case TIMERS_FIRE_EARLY, TIMERS_NEVER_FIRE -> plan.has(Activity.TIMERS);
+            case COMMIT_INDEX_NOT_RECOVERED -> plan.has(Activity.LOCAL_READS) && !plan.has(Fault.FULL_DISK);
             case ENTRY_APPLIED_AGAIN -> plan.has(Activity.DURABLE_STATE);
             // A durable state machine would reveal the loss at the start.
             case DAMAGE_CUT_SILENTLY, PROMISES_FORGOTTEN -> !plan.has(Activity.DURABLE_STATE);

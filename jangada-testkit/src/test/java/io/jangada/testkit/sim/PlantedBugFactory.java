@@ -67,6 +67,7 @@ final class PlantedBugFactory implements SimProcess.Factory {
             case FAILED_RESTORE_TAKES_EFFECT, COMMANDS_ACCEPTED_IN_A_RESTORE, TRIAL_NOT_UNDONE ->
                 new WrongRestoreProcess(machine, bug);
             case COMMAND_TAKEN_AGAIN -> receiving(machine, new Renumbering());
+            case COMMIT_INDEX_NOT_RECOVERED -> real(machine.withStorage(new NoCommitIndexStorage(storage)));
             case TIMERS_FIRE_EARLY, TIMERS_NEVER_FIRE, ENTRY_APPLIED_AGAIN -> MachineBugs.start(machine, bug);
             case BARRIER_MISSES_A_BATCH,
                     BATCH_IN_REVERSE_ORDER,
@@ -193,6 +194,17 @@ final class PlantedBugFactory implements SimProcess.Factory {
                 return index % 16 == 0 ? Long.valueOf(index) : super.apply(index, term, command);
             }
         };
+    }
+
+    private static final class NoCommitIndexStorage extends StorageWrapper {
+        NoCommitIndexStorage(Storage real) {
+            super(real);
+        }
+
+        @Override
+        public long recoveredCommitIndex() {
+            return 0;
+        }
     }
 
     private static final class NoSyncStorage extends StorageWrapper {

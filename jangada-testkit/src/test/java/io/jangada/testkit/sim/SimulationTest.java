@@ -123,6 +123,8 @@ class SimulationTest {
             case DAMAGED_BACKUP_REJECTED, TRIAL_FAILED -> 30;
             // These need a fault in the last milliseconds of a restore.
             case RESTORE_OUTCOME_UNKNOWN, TRIAL_RECOVERED -> 500;
+            // Few nodes are idle for a second.
+            case READ_AFTER_RESTART -> 100;
             // Such a batch is expensive.
             case HUGE_BATCH_APPLIED -> 500;
             case IDLE_LEADER_STOPPED, HOST_CALL_INTERRUPTED -> 20;
