@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><strong>Order</strong>: a repeated command can take effect after later ones. To keep the order, set
  *       {@link SessionOptions#maxInFlight} to 1.
  *   <li><strong>Errors</strong>: a future fails with a {@link RaftException}. After an {@link OutcomeUnknownException},
- *       the command can still take effect until a later command of this session succeeds. From then on, its effect is
- *       final: it took place or never will.
+ *       the command can still take effect. Its effect is final when another command of this session succeeds that was
+ *       submitted after this one and all earlier ones had ended: it then took place or never will.
  *   <li><strong>Lifetime</strong>: the session sends keep-alives while the process runs. If none arrives for
  *       {@link SessionLimits#timeToLiveMillis}, the session expires, and commands fail with a
  *       {@link SessionExpiredException}. Open another session then.

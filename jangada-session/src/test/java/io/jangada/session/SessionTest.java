@@ -169,6 +169,25 @@ final class SessionTest {
         assertThat(group.replica.recorded.lines()).containsExactly("later");
     }
 
+    /** A command acknowledges only the sequence numbers before the oldest one in progress. */
+    @Test
+    void anAbandonedCommandCanTakeEffectWhileAnEarlierOneIsInProgress() {
+        Session<String> session = open();
+        List<Runnable> inTheNetwork = new ArrayList<>();
+        group.next(FakeGroup.NO_REPLY, apply -> {
+            inTheNetwork.add(() -> assertThat(apply.get()).isInstanceOf(SessionReply.Done.class));
+            return new CompletableFuture<>();
+        });
+        CompletableFuture<String> earlier = submit(session, "earlier");
+        CompletableFuture<String> lost = session.submit(new byte[1], Duration.ofMillis(100));
+        clock.advance(Duration.ofMillis(100));
+        assertThat(failure(lost)).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(submit(session, "later")).isCompleted();
+        assertThat(earlier).isNotDone();
+        inTheNetwork.forEach(Runnable::run);
+        assertThat(inTheNetwork).hasSize(1);
+    }
+
     @Test
     void aLostCommandTakesEffectAfterLaterOnes() {
         Session<String> session = open();

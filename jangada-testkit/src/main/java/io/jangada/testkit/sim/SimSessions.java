@@ -23,8 +23,13 @@ import org.jspecify.annotations.Nullable;
 final class SimSessions implements Proposer<String>, SessionClock {
     private static final int SESSIONS = 2;
 
-    /** @param unknown the serial numbers of the commands that have ended with an unknown outcome */
-    private record Client(Session<String> session, Duration deadline, List<Long> unknown) {}
+    /**
+     * A session and the serial numbers of its commands.
+     *
+     * @param open the commands in progress, in order
+     * @param unknown the commands that have ended with an unknown outcome
+     */
+    private record Client(Session<String> session, Duration deadline, List<Long> open, List<Long> unknown) {}
 
     private final SimWorld world;
     private final SimRandom chance;
@@ -76,7 +81,7 @@ final class SimSessions implements Proposer<String>, SessionClock {
             if (session != null && stopped) {
                 session.close();
             } else if (session != null) {
-                clients.add(new Client(session, options.deadline(), new ArrayList<>()));
+                clients.add(new Client(session, options.deadline(), new ArrayList<>(), new ArrayList<>()));
             }
         });
     }
@@ -84,11 +89,15 @@ final class SimSessions implements Proposer<String>, SessionClock {
     private void submit(Client client) {
         byte[] command = proposals.next(Kind.NOTE, 0, new byte[chance.below(16)]);
         long serial = SimCommand.decode(command).serial();
-        List<Long> unknownBefore = List.copyOf(client.unknown());
+        client.open().add(serial);
+        long oldestOpen = client.open().get(0);
+        List<Long> unknownBefore =
+                client.unknown().stream().filter(ended -> ended < oldestOpen).toList();
         world.checks().proposed(serial);
         Duration deadline = chance.chance(0.2) ? client.deadline().dividedBy(10) : client.deadline();
         CompletableFuture<String> result = client.session().submit(command, deadline);
         ObservedProcess.then(world, result, (index, failure) -> {
+            client.open().remove(serial);
             world.trace().world(serial, () -> "session: serial " + serial + " " + (index == null ? failure : index));
             if (index != null) {
                 world.checks().acknowledged(serial, Long.parseLong(index));
