@@ -60,10 +60,16 @@ public final class ChangePlan {
         return plan;
     }
 
-    /** Cancels the promotion of these learners, which did not catch up in time. */
+    /**
+     * Cancels the promotion of these learners, which did not catch up in time, and that of a witness that must not
+     * become a voter without them.
+     */
     public static ChangePlan givingUp(Membership before, List<NodeId> learners) {
         ChangePlan plan = new ChangePlan(before);
         plan.promotions.keySet().removeAll(learners);
+        if (plan.check() == ChangeRefusal.TOO_MANY_WITNESSES) {
+            plan.promotions.keySet().removeIf(node -> before.infoOf(node).isWitness());
+        }
         plan.refusal = plan.check();
         return plan;
     }

@@ -95,6 +95,18 @@ class ChangePlanTest {
         assertThat(givenUp.isJoint()).isFalse();
     }
 
+    /** Otherwise the witness would replace the last full voter, so its promotion could never end. */
+    @Test
+    void aPromotionThatDependsOnACancelledOneIsCancelledToo() {
+        Membership waits = next(
+                of(List.of(1L), List.of()),
+                new MembershipStep.AddVoter(id(2), MemberInfo.at("slow")),
+                new MembershipStep.Replace(id(3), MemberInfo.witnessAt("witness"), id(1)));
+        Membership givenUp = ChangePlan.givingUp(waits, List.of(id(2))).next();
+        assertThat(givenUp.promotions()).isEmpty();
+        assertThat(givenUp.learners()).containsExactly(id(2), id(3));
+    }
+
     /** The role of each member: "V", "L", or "L>n" for a learner that will replace voter n, or none if n is 0. */
     private static final class Oracle {
         private final TreeMap<Long, String> roles = new TreeMap<>();
