@@ -19,7 +19,7 @@ final class LeadershipTransfer {
     /** The request id of a transfer that no client has requested. */
     private static final long NO_REQUEST = 0;
 
-    /** Whether and how urgently a leader transfers its leadership without a request. */
+    /** The urgency with which a leader transfers its leadership without a request. */
     private enum Leaving {
         NO,
         /** The leader should not lead, but does if no other voter takes over. */

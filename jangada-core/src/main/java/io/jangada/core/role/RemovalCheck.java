@@ -103,7 +103,7 @@ final class RemovalCheck {
             if (isCommittedWithout(context.self()) && wasPresentAtCommit(latest.index())) {
                 seenIndex = latest.index();
             }
-        } else if (isRemoved() || context.others().stream().noneMatch(this::isInSameGroup)) {
+        } else if (isRemoved() || !hasPeerInSameGroup()) {
             asking = false;
         } else if (!asking || context.now() - nextQuestionNanos >= 0) {
             if (asking) {
@@ -133,6 +133,15 @@ final class RemovalCheck {
                 || (appendTerm == context.term()
                         && index > Math.max(firstLeaderCommit, context.log.baseIndex())
                         && context.log.termAt(index) == appendTerm);
+    }
+
+    private boolean hasPeerInSameGroup() {
+        for (NodeId member : context.others()) {
+            if (isInSameGroup(member)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isInSameGroup(NodeId node) {
