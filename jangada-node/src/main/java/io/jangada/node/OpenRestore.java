@@ -213,6 +213,7 @@ final class OpenRestore {
         if (durable < lastIndex) {
             return false;
         }
+        CompletableFuture<?> unused = verdict.whenComplete((accepted, failure) -> inbox.wake());
         applier.tryBackup(new Restores.Trial(lastIndex, holdNanos, verdict));
         step = Step.TRY;
         return true;

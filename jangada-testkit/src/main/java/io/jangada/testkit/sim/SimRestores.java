@@ -192,7 +192,7 @@ final class SimRestores {
             this.pieceBytes = 1 + exported.length / chance.pick(List.of(1, 3, 8, 30));
             this.addsByte = defect == Defect.FOREIGN;
             this.readNanos = world.plan().timing().electionTimeoutMaxNanos() / chance.pick(List.of(20, 200, 2_000));
-            long leftNanos = chance.exponential(2 * world.plan().network().minDelayNanos() + 1_000_000);
+            long leftNanos = chance.exponential(2 * world.plan().network().minDelayNanos() + 6_000_000);
             boolean late =
                     timeout.toNanos() < 2 * world.plan().timing().electionTimeoutMaxNanos() && chance.chance(0.5);
             this.lastReadNanos = late ? world.scheduler().now() + timeout.toNanos() - leftNanos : 0;
