@@ -120,9 +120,11 @@ class SimulationTest {
             // A node that receives a snapshot has rarely taken one of its own before.
             case SNAPSHOT_FILES_PASSED_OVER -> 100;
             case SESSION_EXPIRED -> 20;
-            case DAMAGED_BACKUP_REJECTED, TRIAL_FAILED -> 30;
+            case BACKUP_RESTORED -> 10;
+            case DAMAGED_BACKUP_REJECTED -> 30;
+            case TRIAL_FAILED -> 200;
             // These need a fault in the last milliseconds of a restore.
-            case RESTORE_OUTCOME_UNKNOWN, TRIAL_RECOVERED -> 500;
+            case RESTORE_OUTCOME_UNKNOWN, TRIAL_RECOVERED -> 1_000;
             // Few nodes are idle for a second.
             case READ_AFTER_RESTART -> 100;
             // Such a batch is expensive.
