@@ -5,6 +5,7 @@ import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
+import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.NodeId;
@@ -42,6 +43,8 @@ public final class LeasePromises {
             if (sent != null) {
                 boundUntilNanos.merge(response.from(), sent + leaseNanos, Math::max);
             }
+        } else if (message instanceof TimeoutNow) {
+            transfers.add(new Request(message.to(), message.term() + 1));
         } else if (message instanceof VoteRequest request && request.transfer()) {
             transfers.add(new Request(request.from(), request.term()));
         } else if (message instanceof PreVoteRequest
@@ -54,9 +57,11 @@ public final class LeasePromises {
         }
     }
 
-    /** Checks a node that leads at this time, although no leader has asked it to take over. */
-    public void leadsUnasked(NodeId node, long nowNanos) {
-        requireFree(node, "its own election", nowNanos);
+    /** Checks a node that becomes the leader of this term at this time. */
+    public void elected(NodeId node, long term, long nowNanos) {
+        if (!transfers.contains(new Request(node, term))) {
+            requireFree(node, "its own election", nowNanos);
+        }
     }
 
     private void requireFree(NodeId node, Object action, long nowNanos) {

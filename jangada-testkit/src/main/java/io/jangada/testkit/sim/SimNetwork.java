@@ -106,14 +106,11 @@ final class SimNetwork {
         return false;
     }
 
-    /**
-     * Checks a node that is elected without having heard a leader since its start. An only voter needs no message for
-     * that.
-     */
-    void electedAfterStart(NodeId node) {
+    /** Checks a new leader. The only voter needs no message to become one. */
+    void elected(NodeId node, long term) {
         if (world.plan().has(Activity.LEASE_READS)) {
             world.checks()
-                    .check(() -> leases.leadsUnasked(node, world.scheduler().now()));
+                    .check(() -> leases.elected(node, term, world.scheduler().now()));
         }
     }
 

@@ -306,10 +306,8 @@ final class SimNode {
             stopped(status);
             return;
         }
-        if (status.raft().leads()
-                && !watch.knewLeader()
-                && status.raft().currentMembership().voters().size() == 1) {
-            network.electedAfterStart(id);
+        if (status.raft().leads() && !leads()) {
+            network.elected(id, status.raft().term());
         }
         if (watch.observe(status)) {
             world.criticalMoments().report(this);

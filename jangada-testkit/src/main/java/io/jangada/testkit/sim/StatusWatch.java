@@ -14,7 +14,6 @@ final class StatusWatch {
     private final SimWorld world;
     private @Nullable RaftStatus last;
     private boolean removed;
-    private boolean knewLeader;
 
     StatusWatch(NodeId id, SimWorld world) {
         this.id = id;
@@ -27,16 +26,10 @@ final class StatusWatch {
         return last;
     }
 
-    /** Returns whether the current process has reported a leader. */
-    boolean knewLeader() {
-        return knewLeader;
-    }
-
     /** Records that the process has stopped. */
     void stopped() {
         last = null;
         removed = false;
-        knewLeader = false;
     }
 
     /** Records a report of the running node. Returns whether the node was elected or has a new membership. */
@@ -53,7 +46,6 @@ final class StatusWatch {
         removed = status.removed();
         RaftStatus before = last;
         last = now;
-        knewLeader |= !now.leader().isNone();
         if (before == null
                 || before.role() != now.role()
                 || before.term() != now.term()
