@@ -98,6 +98,11 @@ final class Applier<R> implements Worker {
         return requests.readCount();
     }
 
+    /** Returns whether this is the newest snapshot in the store. Thread-safe. */
+    boolean hasNewest(SnapshotMeta snapshot) {
+        return ports.snapshots().newest().filter(snapshot::equals).isPresent();
+    }
+
     /** Returns whether this node has no state. Thread-safe. */
     boolean isWitness() {
         return machine.isWitness();

@@ -3,6 +3,7 @@ package io.jangada.node;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Queue;
@@ -43,6 +44,9 @@ final class Inbox<R> {
 
     /** The transport has dropped this message, so the peer will never receive it. */
     record NotSent(Message message) implements Report {}
+
+    /** The log and the state are to be replaced by a snapshot that the store has. */
+    record ReplaceBy(SnapshotMeta stored) implements Report {}
 
     /** The user has changed settings. */
     record Reconfigured(NodeConfig config) implements Report {}
@@ -209,6 +213,10 @@ final class Inbox<R> {
     void connected(NodeId peer, long incarnation, boolean readsIdentity) {
         event(new Event.PeerConnected(peer, incarnation, readsIdentity));
         report(new Connected(peer));
+    }
+
+    void replaceBy(SnapshotMeta stored) {
+        report(new ReplaceBy(stored));
     }
 
     void reconfigured(NodeConfig config) {

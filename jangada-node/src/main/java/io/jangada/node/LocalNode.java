@@ -404,11 +404,14 @@ public final class LocalNode<R> implements CommandIntake<R> {
         return restore;
     }
 
-    /** @deprecated always throws {@link UnsupportedOperationException}. Use {@link #restore} */
+    /**
+     * Replaces log and state of an only voter by its newest snapshot, if that is of its term and later than its log.
+     *
+     * @deprecated the stored snapshot also takes effect at a restart if this call has none. Use {@link #restore}
+     */
     @Deprecated
     public void replaceBy(SnapshotMeta stored) {
-        requireNonNull(stored, "stored");
-        throw new UnsupportedOperationException("Cannot replace the log by a snapshot: it is unsafe. Use restore");
+        inbox.replaceBy(StateReplacement.requireNewest(stored, workers.applier()));
     }
 
     /** Takes a new snapshot at once, because a follower waits for one and the newest is unreadable. */

@@ -204,6 +204,8 @@ final class NodeLoop<R> implements Worker {
                 fail(failed.what(), failed.cause());
             } else if (report instanceof Inbox.Reconfigured changed) {
                 configure(changed.config());
+            } else if (report instanceof Inbox.ReplaceBy replacement) {
+                StateReplacement.run(replacement.stored(), this);
             } else {
                 intake.redelivery().take(report);
             }
