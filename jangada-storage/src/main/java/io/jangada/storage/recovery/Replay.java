@@ -52,6 +52,12 @@ final class Replay {
      */
     private boolean hadEntriesAfterGap;
 
+    /**
+     * The certain position that the log lacked before records of the current segment were lost. Later headers omit it
+     * if the lost records had reached it, even if those were never synced.
+     */
+    private LogPosition certainBeforeLoss = NOWHERE;
+
     private LogPosition committed = NOWHERE;
     /** The sequence number of the last checkpoint that was the first record of its write. */
     private long provingSequence;
@@ -140,7 +146,7 @@ final class Replay {
         LogPosition present = lastBeforeGap();
         LogPosition certain = promised.certain();
         if (!isComplete()) {
-            certain = later(certain, proven.isAfter(last) ? last : proven);
+            certain = later(later(certain, certainBeforeLoss), proven.isAfter(last) ? last : proven);
         }
         LogPosition possible = later(later(promised.possible(), last), certain);
         if (!possible.isAfter(present)) {
@@ -168,6 +174,7 @@ final class Replay {
             jump(before, header.firstSequence() - 1, header.hasSalvage());
         }
         promised = header.promised();
+        certainBeforeLoss = NOWHERE;
         return "";
     }
 
@@ -180,6 +187,7 @@ final class Replay {
      * valid.
      */
     void jump(RecordHeader header) {
+        certainBeforeLoss = later(certainBeforeLoss, promised.certain());
         jump(header.after(), header.lastSequence(), header.has(RecordHeader.SALVAGE));
     }
 

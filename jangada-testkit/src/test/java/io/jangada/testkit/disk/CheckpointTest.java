@@ -1,6 +1,7 @@
 package io.jangada.testkit.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
@@ -107,6 +108,25 @@ class CheckpointTest {
         restart();
         assertThat(log.recovered().lastIndex()).isEqualTo(3);
         assertThat(log.recoveredCommitIndex()).isZero();
+    }
+
+    /** The write that repairs entry 3 also says that nothing is missing, and only its end reaches the disk. */
+    @Test
+    void anUnfinishedRepairLeavesTheEntriesCertain() throws IOException {
+        checkpoint(0);
+        restartWithDamageAt(IN_ENTRY_3);
+        append(log, entry(3, 1));
+        disk.setFaults((operation, number, file) -> {
+            if (operation == DiskOperation.FORCE) {
+                Faults.powerFailureAfter(0).before(operation, number, file);
+            }
+        });
+        assertThatThrownBy(log::sync).isInstanceOf(IOException.class);
+        disk.crash(Survival.from(12 << 10));
+        disk.setFaults(Faults.NONE);
+        log = open(disk);
+        assertThat(log.recovered().lastIndex()).isEqualTo(2);
+        assertThat(log.recovered().promised().certain()).isEqualTo(new LogPosition(3, 1));
     }
 
     /** Otherwise the node would vote as if it had entries that no node has. */
