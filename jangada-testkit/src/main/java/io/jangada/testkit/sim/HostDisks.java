@@ -12,7 +12,11 @@ import java.util.Random;
 /** The folders of a simulated host, except that of the checked group. They survive restarts. */
 final class HostDisks {
     private final Map<GroupId, SimDisk> folders = new LinkedHashMap<>();
-    private final Faults powerSupply = Faults.at(number -> !hasPower());
+    private final Faults powerSupply = (operation, number, file) -> {
+        if (!hasPower()) {
+            Faults.powerFailureAfter(number - 1).before(operation, number, file);
+        }
+    };
     private final SimDisk catalog = newFolder("catalog");
     private long operationsLeft = Long.MAX_VALUE;
 
