@@ -156,20 +156,27 @@ class SnapshotFilesTest {
         assertThat(names(folder)).containsExactly("db-00000001");
     }
 
+    /** A backup can come from a longer log than that of the group which restores it. */
     @Test
-    void invalidFilesLeaveTheOldStateUnchanged() throws IOException {
-        long hash;
+    void filesOfALaterIndexAreRestored() throws IOException {
         try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"));
                 KeyValueStore source = KeyValueStore.onDisk(folder.resolve("two"))) {
             fill(store, 1, 10, 10);
-            hash = store.stateHash();
             fill(source, 1, 20, 10);
             try (StateSnapshot newer = source.snapshot().orElseThrow()) {
-                assertThatThrownBy(() -> store.restoreFiles(19, 1, newer.files()))
-                        .isInstanceOf(IOException.class)
-                        .hasMessageContaining("entry 19")
-                        .hasMessageContaining("their last applied entry is 20");
+                store.restoreFiles(19, 1, newer.files());
             }
+            assertThat(store.lastApplied()).isEqualTo(19);
+            assertThat(store.stateHash()).isEqualTo(source.stateHash());
+        }
+    }
+
+    @Test
+    void invalidFilesLeaveTheOldStateUnchanged() throws IOException {
+        long hash;
+        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {
+            fill(store, 1, 10, 10);
+            hash = store.stateHash();
         }
         Path other = Files.writeString(folder.resolve("CURRENT"), "no such thing");
         try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {

@@ -177,7 +177,7 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     /**
      * Sets the applied entry of an engine that was created from the files of a snapshot.
      *
-     * @throws IOException if the files contain later entries or are not a key-value store
+     * @throws IOException if the files are not a key-value store
      */
     public static void setApplied(Engine engine, long index, long term) throws IOException {
         Meta meta = load(engine);
