@@ -161,7 +161,8 @@ public final class HostBuilder {
                             logs,
                             environment,
                             catalog,
-                            shared),
+                            shared,
+                            transport),
                     opened);
         } catch (Throwable e) {
             opened.closeAfter(e);

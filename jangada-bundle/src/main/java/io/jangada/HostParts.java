@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
@@ -19,7 +20,8 @@ record HostParts(
         LogOptions logOptions,
         HostEnvironment environment,
         GroupCatalog catalog,
-        SharedTransport transport) {
+        SharedTransport transport,
+        Transport carrier) {
     /** Returns the default settings of a group. */
     NodeSettings nodeSettings() {
         NodeSettings settings = NodeSettings.forManyGroups();

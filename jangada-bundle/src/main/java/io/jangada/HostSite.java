@@ -42,7 +42,7 @@ record HostSite(HostParts host, GroupId group) implements Site {
     @Override
     public Connection connect(NodeSettings settings, Storage log) throws IOException {
         host.catalog().admit(group, log.incarnation());
-        return new Connection(host.transport().forGroup(group), host.catalog().incarnation());
+        return new Connection(host.transport().forGroup(group), host.catalog().incarnation(), host.carrier());
     }
 
     @Override

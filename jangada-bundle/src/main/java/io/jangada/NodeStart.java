@@ -1,8 +1,11 @@
 package io.jangada;
 
 import io.jangada.api.StateMachine;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
+import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.util.Set;
 
@@ -31,6 +34,13 @@ final class NodeStart {
                     stateMachine,
                     site.newSeed());
             onFailure.add(node::close);
+            if (initial.voters().size() == 1
+                    && !(opened.folder() instanceof MemoryDisk)
+                    && site.clock().equals(Clock.SYSTEM)
+                    && connection.carrier() instanceof TcpTransport tcp) {
+                // An only voter has no peer to ask. If its group has grown, the other members connect to it.
+                node.delayFounding(tcp.reachedByNanos());
+            }
             members.warnOfIgnoredSettings(node.status().raft().membership());
             MemberAddresses reached =
                     new MemberAddresses(site.addressReader(), Set.copyOf(settings.addresses.keySet()));

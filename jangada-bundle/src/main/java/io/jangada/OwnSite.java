@@ -46,7 +46,8 @@ record OwnSite(Endpoint endpoint, @Nullable Executor executor) implements Site {
 
     @Override
     public Connection connect(NodeSettings settings, Storage log) throws IOException {
-        return new Connection(endpoint.open(settings, log.incarnation()), log.incarnation());
+        Transport transport = endpoint.open(settings, log.incarnation());
+        return new Connection(transport, log.incarnation(), transport);
     }
 
     @Override

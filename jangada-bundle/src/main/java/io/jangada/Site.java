@@ -9,8 +9,12 @@ import java.io.IOException;
 
 /** Provides the identity, the connections, the clock and the threads of a node. */
 interface Site {
-    /** The transport of a node, and the incarnation that it reports to the peers. */
-    record Connection(Transport transport, long incarnation) {}
+    /**
+     * The transport of a node, and the incarnation that it reports to the peers.
+     *
+     * @param carrier the transport that has the connections. The groups of a host share it
+     */
+    record Connection(Transport transport, long incarnation, Transport carrier) {}
 
     StoreOwner owner();
 

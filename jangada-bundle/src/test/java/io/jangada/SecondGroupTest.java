@@ -8,8 +8,13 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.core.config.Timing;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.NodeFolder;
+import io.jangada.transport.TcpTransport;
+import io.jangada.transport.TransportTiming;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,6 +115,34 @@ class SecondGroupTest {
         }
         start(1, "old", hosted, Timing.DEFAULT);
         assertErasedNodesAreRejected(hosted);
+    }
+
+    @Test
+    void anOnlyVoterGivesItsPeersTimeToConnect() throws IOException {
+        long startNanos = System.nanoTime();
+        start(single(1).directory(folder)).propose(new byte[1]).join();
+        assertThat(System.nanoTime() - startNanos).isGreaterThan(2 * TransportTiming.DEFAULT.backoffMaxNanos());
+    }
+
+    @Test
+    void theErasedFirstNodeOfAGroupThatHasGrown() throws IOException {
+        RaftNode<String> first = start(single(1).directory(folder.resolve("old1")));
+        awaitIdentity(first);
+        for (int id = 2; id <= 3; id++) {
+            start(single(id).directory(folder.resolve("old" + id)).join());
+            MembershipStep add = new MembershipStep.AddVoter(NodeId.of(id), MemberInfo.at(addresses.get(id - 1)));
+            first.changeMembership(MembershipChange.of(add), Duration.ofMinutes(1))
+                    .join();
+        }
+        first.close();
+        // With these pauses, the node waits for 30 s, so that the result does not depend on the speed of the machine.
+        TransportTiming patient = TransportTiming.ofMillis(3_000, 20, 15_000, 5_000);
+        RaftNode<String> erased = start(single(1)
+                .directory(folder.resolve("new1"))
+                .transport(config -> TcpTransport.start(config.withTiming(patient))));
+        assertThatThrownBy(() -> erased.propose(new byte[1]).join())
+                .hasMessageContaining("belongs to an existing group");
+        assertThat(erased.status().raft().term()).isZero();
     }
 
     @Test

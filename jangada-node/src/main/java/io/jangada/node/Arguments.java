@@ -7,11 +7,19 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** Checks arguments on the thread of the caller, so that invalid ones never reach the protocol. */
 final class Arguments {
 
+    /** The longest timeout: over 70 years, but small enough to be added to a time without an overflow. */
+    private static final long MAX_TIMEOUT_NANOS = Long.MAX_VALUE / 4;
+
     private Arguments() {}
+
+    static long nanos(Duration timeout) {
+        return Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_TIMEOUT_NANOS);
+    }
 
     static Duration requirePositive(String name, Duration value) {
         requireNonNull(value, name);

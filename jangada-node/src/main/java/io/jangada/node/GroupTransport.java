@@ -69,6 +69,16 @@ final class GroupTransport implements Transport {
             }
 
             @Override
+            public void peerDisowned(NodeId peer) {
+                receiver.peerDisowned(peer);
+            }
+
+            @Override
+            public void peerKnowsGroup(NodeId peer, boolean knows) {
+                receiver.peerKnowsGroup(peer, knows);
+            }
+
+            @Override
             public void notSent(Message message) {
                 receiver.notSent(message);
             }

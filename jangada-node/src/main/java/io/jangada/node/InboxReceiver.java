@@ -34,7 +34,17 @@ record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
 
     @Override
     public void peerRefused(NodeId peer) {
-        inbox.event(new Event.PeerRefused(peer));
+        inbox.event(new Event.PeerRefused(peer, false));
+    }
+
+    @Override
+    public void peerDisowned(NodeId peer) {
+        inbox.event(new Event.PeerRefused(peer, true));
+    }
+
+    @Override
+    public void peerKnowsGroup(NodeId peer, boolean knows) {
+        inbox.event(new Event.PeerKnowsGroup(peer, knows));
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,9 +48,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalNode<R> implements CommandIntake<R> {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
-
-    /** The longest timeout: over 70 years, but small enough to be added to a time without an overflow. */
-    private static final long MAX_TIMEOUT_NANOS = Long.MAX_VALUE / 4;
 
     /** The interfaces to the disk, the network and the clock. The node closes none of them. */
     public record Ports(Storage storage, SnapshotStore snapshots, Transport transport, Clock clock) {
@@ -116,6 +113,14 @@ public final class LocalNode<R> implements CommandIntake<R> {
         node.loop.connectToMembers();
         ports.transport().register(config.group(), new InboxReceiver(node.inbox));
         return node;
+    }
+
+    /**
+     * Keeps this node from founding a group before this time of its clock, so that the members of an existing group can
+     * reach it first. Has no effect if the log has entries. Call it before the start.
+     */
+    public void delayFounding(long untilNanos) {
+        inbox.event(new Event.DelayFounding(untilNanos));
     }
 
     /**
@@ -215,7 +220,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private Request.Propose<R> proposal(
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout, long nowNanos) {
         Request.Propose<R> proposal =
-                new Request.Propose<>(owned, appended, nowNanos + nanos(timeout), appendListeners);
+                new Request.Propose<>(owned, appended, nowNanos + Arguments.nanos(timeout), appendListeners);
         proposal.createdAtNanos = nowNanos;
         return proposal;
     }
@@ -336,11 +341,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     }
 
     private long deadlineNanos(Duration timeout) {
-        return clock.nanoTime() + nanos(timeout);
-    }
-
-    private static long nanos(Duration timeout) {
-        return Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_TIMEOUT_NANOS);
+        return clock.nanoTime() + Arguments.nanos(timeout);
     }
 
     @Override
@@ -355,7 +356,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public CompletableFuture<NodeId> transferLeadership(NodeId target, Duration timeout) {
         requireNonNull(target, "target");
-        long timeoutNanos = nanos(Arguments.requirePositive("timeout", timeout));
+        long timeoutNanos = Arguments.nanos(Arguments.requirePositive("timeout", timeout));
         // The core ends the transfer after the timeout. The future also waits for the election that may follow.
         long deadlineNanos = deadlineNanos(timeout) + 4 * config.raft().timing().electionTimeoutMaxNanos();
         Operation.Transfer operation = new Operation.Transfer(target, timeoutNanos, deadlineNanos);

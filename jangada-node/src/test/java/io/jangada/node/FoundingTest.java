@@ -6,6 +6,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
@@ -15,6 +16,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with empty logs found a group only if no reachable peer knows that it exists. */
 class FoundingTest {
@@ -119,6 +122,72 @@ class FoundingTest {
             receiver.peerRefused(ONE);
         }
         assertTwoAndThreeAreRejected();
+    }
+
+    private MessageReceiver receiver(NodeId id) {
+        return Objects.requireNonNull(group.receivers.get(id));
+    }
+
+    private LocalNode<String> restartOneAsOnlyVoter() {
+        group.cutOff.add(ONE);
+        group.initial.put(ONE, Membership.ofVoters(ONE));
+        LocalNode<String> node = erase(ONE);
+        node.delayFounding(group.nowNanos + 600 * Group.MILLISECOND);
+        group.pass(590);
+        assertThat(node.status().raft().term()).isZero();
+        return node;
+    }
+
+    @Test
+    void anOnlyVoterFoundsItsGroupWhenTheDelayEnds() {
+        LocalNode<String> node = restartOneAsOnlyVoter();
+        receiver(ONE).peerRefused(TWO);
+        receiver(ONE).peerKnowsGroup(THREE, true);
+        group.pass(20);
+        assertThat(node.status().raft().leads()).isTrue();
+    }
+
+    @Test
+    void anErasedOnlyVoterIsRejectedByMembersThatJoinedLater() {
+        LocalNode<String> node = restartOneAsOnlyVoter();
+        receiver(ONE).peerDisowned(TWO);
+        group.pass(10_000);
+        assertThat(node.status().rejectedBy()).isEqualTo(TWO);
+        assertThat(node.status().raft().term()).isZero();
+
+        receiver(ONE).peerKnowsGroup(TWO, false);
+        group.pass(1_000);
+        assertThat(node.status().raft().leads()).isTrue();
+    }
+
+    @Test
+    void theIdentityOfAPeerOutweighsItsAnswer() {
+        group.lost = message -> message.from().equals(ONE) && !(message instanceof ReadIndexResponse);
+        List.of(TWO, THREE).forEach(id -> receiver(id).peerKnowsGroup(ONE, true));
+        group.pass(10_000);
+        assertThat(group.nodes.values()).noneMatch(node -> node.status().raft().leads());
+
+        List.of(TWO, THREE).forEach(id -> receiver(id).peerKnowsGroup(ONE, false));
+        group.elect();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyARefusedIncarnationBlocksTheVoteForACandidateWithEntries(boolean disowned) {
+        group.cutOff.add(THREE);
+        NodeId first = group.elect().status().raft().self();
+        group.pass(1_000);
+        group.cutOff.clear();
+        group.cutOff.add(first);
+        erase(THREE);
+        if (disowned) {
+            receiver(THREE).peerDisowned(first);
+        } else {
+            receiver(THREE).peerRefused(first);
+        }
+        group.pass(10_000);
+        assertThat(group.node(3).status().raft().commitIndex() == 0).isEqualTo(disowned);
+        assertThat(group.node(3).status().rejectedBy()).isEqualTo(disowned ? first : NodeId.NONE);
     }
 
     @Test

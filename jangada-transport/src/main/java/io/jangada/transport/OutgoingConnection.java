@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.GroupId;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
@@ -14,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,13 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         void ended(OutgoingConnection connection, String why);
     }
 
+    /** The reason why an existing group refuses a connection. */
+    enum Refusal {
+        NONE,
+        OTHER_IDS,
+        OTHER_INCARNATION
+    }
+
     private final NodeId peer;
     private final Greeting greeting;
     private final TransportContext context;
@@ -43,7 +52,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     private @Nullable SendQueue queue;
     private @Nullable ScheduledFuture<?> replyTimeout;
     private boolean accepted;
-    private boolean refusedByGroup;
+    private Refusal refusal = Refusal.NONE;
     private boolean ending;
     private long peerIncarnation;
     /** The group identities of the peer; null if its version does not know them. */
@@ -101,8 +110,13 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     }
 
     /** See {@link GreetingAnswer#isRefusalOfGroup}. */
-    boolean isRefusedByGroup() {
-        return refusedByGroup;
+    Refusal refusalOfGroup() {
+        return refusal;
+    }
+
+    /** Returns the groups for which the peer has reported an identity. */
+    Set<GroupId> peerGroups() {
+        return peerGroups == null ? Set.of() : peerGroups.known().keySet();
     }
 
     /** Returns whether the kernel has accepted everything that was sent. */
@@ -187,9 +201,11 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         GreetingAnswer reply = GreetingAnswer.decode(in.internalNioBuffer(start, size));
         in.skipBytes(size);
         if (!reply.isAccepted()) {
-            refusedByGroup = reply.isRefusalOfGroup();
             if (reply.code() == RefusalReason.OTHER_INCARNATION.code()) {
+                refusal = Refusal.OTHER_INCARNATION;
                 identityRefused(reply.text());
+            } else if (reply.isRefusalOfGroup()) {
+                refusal = Refusal.OTHER_IDS;
             }
             end(ctx, "refused with reason " + reply.code() + ": " + reply.text());
             return;

@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.OutgoingConnection.Refusal;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.net.InetSocketAddress;
@@ -38,8 +39,8 @@ final class PeerLink implements Dialer.Events {
     private final Backoff backoff;
     private volatile @Nullable OutgoingConnection ready;
     private final Set<MessageReceiver> informed = Collections.newSetFromMap(new IdentityHashMap<>());
-    /** True if the latest attempt was refused by an existing group. */
-    private boolean refused;
+    /** The reason why an existing group has refused the latest attempt. */
+    private Refusal refusal = Refusal.NONE;
 
     private int failures;
     private int outages;
@@ -85,8 +86,8 @@ final class PeerLink implements Dialer.Events {
             OutgoingConnection connection = ready;
             if (connection != null) {
                 inform(receiver, connection);
-            } else if (refused) {
-                context.receivers().peerRefused(receiver, peer);
+            } else {
+                context.receivers().peerRefused(receiver, peer, refusal);
             }
         });
     }
@@ -119,7 +120,7 @@ final class PeerLink implements Dialer.Events {
         String history =
                 failures == 0 ? "" : " (after " + failures + " failed attempts in " + since(failingSinceNanos) + ")";
         failures = 0;
-        refused = false;
+        refusal = Refusal.NONE;
         outages++;
         readySinceNanos = System.nanoTime();
         context.counters().connectionsOpened.increment();
@@ -133,7 +134,7 @@ final class PeerLink implements Dialer.Events {
     @Override
     public void ended(OutgoingConnection connection, String why) {
         if (ready == null) {
-            setRefused(connection.isRefusedByGroup());
+            setRefusal(connection.refusalOfGroup());
             failed(why);
             return;
         }
@@ -153,11 +154,11 @@ final class PeerLink implements Dialer.Events {
         dialLater();
     }
 
-    private void setRefused(boolean now) {
-        if (now && !refused) {
-            context.receivers().all().forEach(receiver -> context.receivers().peerRefused(receiver, peer));
+    private void setRefusal(Refusal latest) {
+        if (latest != refusal) {
+            context.receivers().all().forEach(receiver -> context.receivers().peerRefused(receiver, peer, latest));
         }
-        refused = now;
+        refusal = latest;
     }
 
     @Override
@@ -169,6 +170,10 @@ final class PeerLink implements Dialer.Events {
         failures++;
         if (failures == 1) {
             failingSinceNanos = System.nanoTime();
+            if (outages > 0 && refusal == Refusal.NONE) {
+                context.receivers().all().forEach(receiver -> context.receivers()
+                        .peerUnreachable(receiver, peer));
+            }
         }
         String count = failures == 1 ? "" : "; attempt " + failures + " in " + since(failingSinceNanos);
         // Log each outage at once and each reason once in 30 s, and limit the lines for many short outages.

@@ -60,6 +60,8 @@ final class Receivers {
 
     void peerConnected(MessageReceiver receiver, NodeId peer, OutgoingConnection connection) {
         try {
+            receiver.peerKnowsGroup(
+                    peer, connection.peerGroups().stream().anyMatch(group -> receiver.equals(byGroup.get(group))));
             receiver.peerReadsRestores(peer, connection.peerReadsRestores());
             receiver.peerReadsWitnesses(peer, connection.peerReadsWitnesses());
             receiver.peerConnected(peer, connection.peerIncarnation(), connection.peerReadsIdentities());
@@ -68,9 +70,21 @@ final class Receivers {
         }
     }
 
-    void peerRefused(MessageReceiver receiver, NodeId peer) {
+    void peerUnreachable(MessageReceiver receiver, NodeId peer) {
         try {
-            receiver.peerRefused(peer);
+            receiver.peerKnowsGroup(peer, false);
+        } catch (RuntimeException e) {
+            failed("lost connection to node " + peer, e);
+        }
+    }
+
+    void peerRefused(MessageReceiver receiver, NodeId peer, OutgoingConnection.Refusal refusal) {
+        try {
+            if (refusal == OutgoingConnection.Refusal.OTHER_INCARNATION) {
+                receiver.peerDisowned(peer);
+            } else if (refusal == OutgoingConnection.Refusal.OTHER_IDS) {
+                receiver.peerRefused(peer);
+            }
         } catch (RuntimeException e) {
             failed("refusal of node " + peer, e);
         }

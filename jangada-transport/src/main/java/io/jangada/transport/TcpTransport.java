@@ -32,6 +32,7 @@ public final class TcpTransport implements Transport {
     private final Peers peers;
     private final IncomingConnections incoming;
     private final InetSocketAddress localAddress;
+    private final long startNanos = System.nanoTime();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private TcpTransport(
@@ -106,6 +107,14 @@ public final class TcpTransport implements Transport {
     /** Returns the address on which this node listens, with the actual port. */
     public InetSocketAddress localAddress() {
         return localAddress;
+    }
+
+    /**
+     * Returns the {@link System#nanoTime} by which each running peer has connected to this node and got a connection
+     * back: the longest pause between two attempts, and the same time for the handshakes.
+     */
+    public long reachedByNanos() {
+        return startNanos + 2 * context.config().timing().backoffMaxNanos();
     }
 
     /** Returns a network thread for tasks that never block. It ends when this transport is closed. */

@@ -24,10 +24,10 @@ public record TransportTiming(
         long farewellNanos) {
 
     /**
-     * The defaults: 3 s for the handshake, pauses from 20 ms to 1 s, 5 s for a dead peer, 30 s for an idle snapshot
+     * The defaults: 3 s for the handshake, pauses from 20 ms to 300 ms, 5 s for a dead peer, 30 s for an idle snapshot
      * connection, and 10 s for a node that is not a member.
      */
-    public static final TransportTiming DEFAULT = ofMillis(3_000, 20, 1_000, 5_000);
+    public static final TransportTiming DEFAULT = ofMillis(3_000, 20, 300, 5_000);
 
     public TransportTiming {
         atLeastMillisecond("handshakeTimeoutNanos", handshakeTimeoutNanos);

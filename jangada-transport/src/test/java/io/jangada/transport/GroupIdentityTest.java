@@ -5,7 +5,10 @@ import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.HeartbeatRequest;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.GroupIdentities;
@@ -16,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +49,34 @@ class GroupIdentityTest {
 
     private static Membership of(long identity) {
         return new Membership(List.of(N1, N2), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(), identity);
+    }
+
+    @Test
+    void theIdentityOfAPeerIsReportedWhileItIsReachable() throws Exception {
+        BlockingQueue<Boolean> reports = new LinkedBlockingQueue<>();
+        try (TcpTransport t1 =
+                TcpTransport.start(Net.config(N1, Map.of(N1, Objects.requireNonNull(addresses.get(N1)))))) {
+            t1.register(GROUP, new MessageReceiver() {
+                @Override
+                public void receive(Message message) {}
+
+                @Override
+                public void peerConnected(NodeId peer, long incarnation) {}
+
+                @Override
+                public void peerKnowsGroup(NodeId peer, boolean knows) {
+                    reports.add(knows);
+                }
+            });
+            try (TcpTransport t2 =
+                    TcpTransport.start(Net.config(N2, Map.of(N2, Objects.requireNonNull(addresses.get(N2)))))) {
+                t2.members(GROUP, of(0xBBBB));
+                String address = AddressText.of(t2.localAddress());
+                t1.members(GROUP, Membership.ofVoters(Map.of(N2, MemberInfo.at(address))));
+                assertThat(reports.take()).isTrue();
+            }
+            assertThat(reports.take()).isFalse();
+        }
     }
 
     @Test

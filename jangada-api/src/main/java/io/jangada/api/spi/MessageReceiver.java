@@ -28,11 +28,23 @@ public interface MessageReceiver {
     }
 
     /**
-     * Called if a peer refuses connections because it belongs to an existing group that has another incarnation of this
-     * node, or other ids. A node with an empty log then does not found a group. A transport that refuses no connections
-     * need not call this: the peer then reports the same in a message.
+     * Called if a peer refuses connections because it belongs to an existing group with another cluster id, or has
+     * another node id. A node with an empty log then does not found a group.
      */
     default void peerRefused(NodeId peer) {}
+
+    /**
+     * Called if a peer refuses connections because it knows another incarnation of this node. A node with an empty log
+     * then neither founds a group nor votes. A transport that refuses no connections need not call this: the peer then
+     * reports the same in a message.
+     */
+    default void peerDisowned(NodeId peer) {}
+
+    /**
+     * Reports whether a peer has an identity for this group, which shows that the group exists. Called before
+     * {@code peerConnected}, and with false when a connection is lost and cannot be opened again.
+     */
+    default void peerKnowsGroup(NodeId peer, boolean knows) {}
 
     /**
      * Called if the transport has dropped a message of this node before it sent any byte of it, for example because

@@ -10,7 +10,9 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Event;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -26,7 +28,8 @@ import java.util.TreeMap;
  *       enough to found a group.
  *   <li>If a peer knows the group, the node does not stand, and votes only for candidates with entries. It may be a
  *       first member that starts late, whose vote the group needs.
- *   <li>If the group of a peer rejects this node, the node neither votes nor stands.
+ *   <li>If the group of a peer rejects this node, the node neither votes nor stands. This also holds for a peer that is
+ *       not an initial member: the group may have grown from this node alone.
  * </ul>
  *
  * The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation.
@@ -51,6 +54,8 @@ final class FoundingCheck {
     private enum Answer {
         NO_GROUP,
         GROUP_EXISTS,
+        /** The address of the peer belongs to a group with other ids: a restored group, or an unrelated one. */
+        OTHER_GROUP,
         REJECTED
     }
 
@@ -60,12 +65,20 @@ final class FoundingCheck {
     /** The time of the first connection to each peer. The wait for its answer starts again then. */
     private final Map<NodeId, Long> connectedAtNanos = new HashMap<>();
 
+    /**
+     * The reachable members that have an identity for the group. Older versions give no other sign that it exists. The
+     * identity may be uncommitted, so it must not block the others after its node has failed.
+     */
+    private final Set<NodeId> identified = new HashSet<>();
+
     private long nextQuestionNanos;
+    private long delayedUntilNanos;
 
     FoundingCheck(Context context) {
         this.context = context;
         this.startNanos = context.now();
         this.nextQuestionNanos = startNanos;
+        this.delayedUntilNanos = startNanos;
     }
 
     private boolean applies() {
@@ -78,7 +91,7 @@ final class FoundingCheck {
     NodeId rejectedBy() {
         if (applies()) {
             for (Map.Entry<NodeId, Answer> answer : answers.entrySet()) {
-                if (answer.getValue() == Answer.REJECTED) {
+                if (answer.getValue() == Answer.REJECTED || answer.getValue() == Answer.OTHER_GROUP) {
                     return answer.getKey();
                 }
             }
@@ -88,7 +101,16 @@ final class FoundingCheck {
 
     /** Returns whether this node may start or continue an election. */
     boolean mayStand() {
-        return maySupport(0);
+        return !isDelayed() && maySupport(0);
+    }
+
+    /** Returns the time at which a node that may not stand tries again. */
+    long retryAtNanos() {
+        return isDelayed() ? delayedUntilNanos : context.now() + context.timer.preVoteRetryNanos();
+    }
+
+    private boolean isDelayed() {
+        return applies() && context.now() - delayedUntilNanos < 0;
     }
 
     /** Returns whether this node may vote for a candidate whose log ends with this index. */
@@ -96,7 +118,10 @@ final class FoundingCheck {
         if (!applies()) {
             return true;
         }
-        boolean foundsAgain = lastLogIndex == 0 && answers.containsValue(Answer.GROUP_EXISTS);
+        boolean exists = !identified.isEmpty()
+                || answers.containsValue(Answer.GROUP_EXISTS)
+                || answers.containsValue(Answer.OTHER_GROUP);
+        boolean foundsAgain = lastLogIndex == 0 && exists;
         return !foundsAgain && !answers.containsValue(Answer.REJECTED) && !waits();
     }
 
@@ -126,11 +151,34 @@ final class FoundingCheck {
     }
 
     void observe(Event event) {
-        if (event instanceof Event.PeerRefused refused) {
-            record(refused.peer(), Answer.REJECTED);
+        if (!applies()) {
+            return;
+        }
+        if (event instanceof Event.DelayFounding delay) {
+            delayedUntilNanos = delay.untilNanos();
+        } else if (event instanceof Event.PeerRefused refused) {
+            if (refused.disowned()) {
+                answers.put(refused.peer(), Answer.REJECTED);
+            } else {
+                record(refused.peer(), Answer.OTHER_GROUP);
+            }
+        } else if (event instanceof Event.PeerKnowsGroup report) {
+            recordIdentity(report.peer(), report.knows());
         } else if (event instanceof Event.PeerConnected connected && isAsked(connected.peer())) {
             connectedAtNanos.putIfAbsent(connected.peer(), context.now());
             nextQuestionNanos = context.now();
+        }
+    }
+
+    private void recordIdentity(NodeId peer, boolean knows) {
+        if (!isAsked(peer)) {
+            // The peer has accepted a connection since its refusal.
+            answers.remove(peer);
+        } else if (knows && context.membership().identity() == 0) {
+            // An identity in the initial membership proves nothing: peers with empty logs have it too.
+            identified.add(peer);
+        } else {
+            identified.remove(peer);
         }
     }
 

@@ -67,7 +67,7 @@ final class Transitions {
         become(
                 founding.mayStand()
                         ? new PreCandidate(context, this)
-                        : new Follower(context, this, NodeId.NONE, context.now() + context.timer.preVoteRetryNanos()));
+                        : new Follower(context, this, NodeId.NONE, founding.retryAtNanos()));
     }
 
     /** @param onRequest whether the leader transfers its leadership. Then no pre-vote is necessary (thesis §3.10) */

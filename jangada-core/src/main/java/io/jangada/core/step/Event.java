@@ -275,8 +275,28 @@ public sealed interface Event {
         }
     }
 
-    /** Reports that a peer has refused a connection because it belongs to a group that does not know this node. */
-    record PeerRefused(NodeId peer) implements Event {
+    /** Reports whether a peer has an identity for this group. */
+    record PeerKnowsGroup(NodeId peer, boolean knows) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onPeerKnowsGroup(this);
+        }
+    }
+
+    /** Keeps a node with an empty log from standing for election before this time. */
+    record DelayFounding(long untilNanos) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onDelayFounding(this);
+        }
+    }
+
+    /**
+     * Reports that a peer has refused a connection because it belongs to a group that does not know this node.
+     *
+     * @param disowned true if the peer knows another incarnation of this node; false if it has other ids
+     */
+    record PeerRefused(NodeId peer, boolean disowned) implements Event {
         @Override
         public void accept(EventHandler handler) {
             handler.onPeerRefused(this);

@@ -46,4 +46,8 @@ public interface EventHandler {
     default void onPeerVersion(Event.PeerVersion event) {}
 
     default void onPeerRefused(Event.PeerRefused event) {}
+
+    default void onPeerKnowsGroup(Event.PeerKnowsGroup event) {}
+
+    default void onDelayFounding(Event.DelayFounding event) {}
 }
