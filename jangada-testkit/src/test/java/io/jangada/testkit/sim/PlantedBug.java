@@ -15,7 +15,7 @@ enum PlantedBug {
     /** Term and vote are not written. */
     VOTE_NOT_WRITTEN("PromiseDurability"),
     /** After a restart, the log is empty. */
-    AMNESIA_AFTER_RESTART("MonotonicProgress", "DurableStream", "OneVotePerTerm", "NoFailure"),
+    AMNESIA_AFTER_RESTART("CommittedIsDurable", "MonotonicProgress", "DurableStream", "OneVotePerTerm", "NoFailure"),
     /** A candidate counts rejections as votes. */
     REFUSAL_COUNTED_AS_VOTE("MembershipSafety", "ElectionSafety", "LeaderCompleteness"),
     /** A leader treats a rejected append as accepted. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 class RaftLabTest {
     /** The seed determines how many commands a run has, so a comparison with the course's samples needs several. */
-    private static final int SEEDS = Boolean.getBoolean("jangada.long") ? 3 : 1;
+    private static final int SEEDS = 3;
 
     /** The runs of each scenario with the seeds from 1 on. Several tests check them. */
     private static final Map<String, List<LabRun>> RUNS = new ConcurrentHashMap<>();
