@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens folders that commit 0cdd3750 has written with {@link Lines}. They have neither checkpoints nor the file with the
- * first members.
+ * Opens folders that commit 0cdd3750 has written with {@link Lines}. They have neither checkpoints nor the file with
+ * the first members.
  *
  * <ul>
  *   <li>{@code n1} and {@code n2}: two voters with the lines a and b. Node 1 has a snapshot after a.
@@ -60,7 +60,8 @@ class ReleasedFoldersTest {
     void aGroupContinuesAndKeepsItsCommitIndexFromThenOn() throws IOException {
         try (RaftNode<String> one = start(1, new Lines());
                 RaftNode<String> two = start(2, new Lines())) {
-            assertThat(one.propose("next".getBytes(StandardCharsets.UTF_8)).join()).isEqualTo("3");
+            assertThat(one.propose("next".getBytes(StandardCharsets.UTF_8)).join())
+                    .isEqualTo("3");
             two.readBarrier().join();
         }
         for (int id = 1; id <= 2; id++) {
@@ -81,7 +82,9 @@ class ReleasedFoldersTest {
                     .start()) {
                 assertThat(host.groups()).containsExactly(new GroupId(7));
                 Lines lines = new Lines();
-                RaftNode<String> node = host.group(new GroupId(7), lines).requestTimeout(PATIENCE).start();
+                RaftNode<String> node = host.group(new GroupId(7), lines)
+                        .requestTimeout(PATIENCE)
+                        .start();
                 assertThat(node.read(lines::all).join()).containsExactly("c");
             }
         }
