@@ -45,6 +45,9 @@ final class UnaryCall<T extends MessageLite> {
     private volatile @Nullable MemoryReservation reservation;
     private volatile boolean executed;
     private volatile boolean ended;
+    /** True if the call has ended with its response. Only for the event loop. */
+    private boolean answered;
+
     private volatile Runnable cancelAction = () -> {};
 
     private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, CallLimits limits) {
@@ -170,11 +173,14 @@ final class UnaryCall<T extends MessageLite> {
         }
     }
 
-    /** Sets an action that runs if the client cancels the call. Call this on the event loop or before any response. */
+    /**
+     * Sets an action that runs if the client cancels the call, or at once if the call has ended without its response.
+     * Thread-safe.
+     */
     void whenCancelled(Runnable action) {
         onEventLoop(() -> {
             cancelAction = action;
-            if (ended) {
+            if (ended && !answered) {
                 action.run();
             }
         });
@@ -196,6 +202,7 @@ final class UnaryCall<T extends MessageLite> {
         try {
             observer.onNext(answer);
             observer.onCompleted();
+            answered = true;
         } catch (Throwable e) {
             // Encoding failed, most likely for lack of memory. The gRPC library accepts no other response.
             context.end(GrpcErrors.statusOf(method, known(e)));

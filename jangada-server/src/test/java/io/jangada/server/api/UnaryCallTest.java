@@ -128,6 +128,19 @@ class UnaryCallTest {
         assertThat(kv.put(PutRequest.getDefaultInstance())).isEqualTo(PutResponse.getDefaultInstance());
     }
 
+    /** Another thread can set the action while the event loop responds. For a lock, the action would release it. */
+    @Test
+    void aCancelActionThatArrivesAfterTheResponseDoesNotRun() {
+        CompletableFuture<Boolean> ran = new CompletableFuture<>();
+        KVGrpc.KVBlockingStub kv = serve(KVGrpc.getPutMethod(), call -> {
+            call.reply(PutResponse::getDefaultInstance);
+            call.whenCancelled(() -> ran.complete(true));
+            ran.complete(false);
+        });
+        assertThat(kv.put(PutRequest.getDefaultInstance())).isEqualTo(PutResponse.getDefaultInstance());
+        assertThat(ran.join()).isFalse();
+    }
+
     /** Starts a server whose put calls are handled by this service. */
     private KVGrpc.KVBlockingStub serve(
             MethodDescriptor<PutRequest, PutResponse> method, Consumer<UnaryCall<PutResponse>> service) {
