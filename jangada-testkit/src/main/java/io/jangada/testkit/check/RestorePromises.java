@@ -24,7 +24,7 @@ public final class RestorePromises {
     /** The first byte of the payload of a piece ({@code docs/log-format.md}). */
     private static final byte PIECE = 1;
 
-    /** What a state machine gets when it restores a state at some position. */
+    /** The origin of a state that a state machine restores. */
     public enum Source {
         /** A snapshot of the group. */
         SNAPSHOT,

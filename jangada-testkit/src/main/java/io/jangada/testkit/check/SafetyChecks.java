@@ -299,6 +299,11 @@ public final class SafetyChecks {
         return snapshotSafety.lacksBeginning(node);
     }
 
+    /** Returns the last entry that is durable on a node. */
+    public long lastDurable(NodeId node) {
+        return disk(node).lastDurable();
+    }
+
     /** Returns the checker of restores. Call its methods in {@link #check}. */
     public RestorePromises restores() {
         return clientPromises.restores();

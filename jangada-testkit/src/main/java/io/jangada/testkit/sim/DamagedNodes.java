@@ -18,6 +18,9 @@ final class DamagedNodes {
     /** The damaged nodes, and whether missing data was found on their disks. */
     private final Map<NodeId, Boolean> missingFound = new TreeMap<>();
 
+    /** The index before the log of each node at its latest repair. */
+    private final Map<NodeId, Long> baseAtRepair = new TreeMap<>();
+
     private boolean closed;
 
     /** Ends all damage. */
@@ -48,8 +51,17 @@ final class DamagedNodes {
         missingFound.replace(node, true);
     }
 
-    /** Records that this node lacks no data. Returns whether it did before. */
-    boolean repaired(NodeId node) {
-        return Boolean.TRUE.equals(missingFound.remove(node));
+    /** Records that this node lacks no data, and where its log starts. Returns whether it lacked data before. */
+    boolean repaired(NodeId node, long baseIndex) {
+        boolean lacked = Boolean.TRUE.equals(missingFound.remove(node));
+        if (lacked) {
+            baseAtRepair.put(node, baseIndex);
+        }
+        return lacked;
+    }
+
+    /** Returns the last entry that this node may have replaced by a snapshot to repair its log; 0 if there is none. */
+    long baseAtRepair(NodeId node) {
+        return baseAtRepair.getOrDefault(node, 0L);
     }
 }

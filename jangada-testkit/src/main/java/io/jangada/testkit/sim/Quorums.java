@@ -51,6 +51,18 @@ final class Quorums {
 
     /** Returns whether this node has its data: it was never wiped, and it has repaired all damage to its disk. */
     boolean isHealthy(SimNode node) {
-        return !node.isWiped() && !world.damagedNodes().isDamaged(node.id());
+        return !node.isWiped() && !world.damagedNodes().isDamaged(node.id()) && !lacksNeededEntries(node);
+    }
+
+    /**
+     * A damaged witness skips the entries that it has lost, although a full voter may still need them (decision 0025).
+     */
+    private boolean lacksNeededEntries(SimNode node) {
+        long skipped = node.isWitness() ? world.damagedNodes().baseAtRepair(node.id()) : 0;
+        Membership membership = world.checks().currentMembership();
+        return skipped > 0
+                && members().stream()
+                        .anyMatch(other ->
+                                membership.isVoter(other.id()) && world.checks().lastDurable(other.id()) < skipped);
     }
 }

@@ -36,7 +36,7 @@ final class StatusWatch {
     boolean observe(NodeStatus status) {
         RaftStatus now = status.raft();
         world.checks().observed(now, status.appliedIndex());
-        if (now.damage().isNone() && world.damagedNodes().repaired(id)) {
+        if (now.damage().isNone() && world.damagedNodes().repaired(id, now.firstIndex() - 1)) {
             world.stats().harm(Harm.REPAIRED, 1);
             world.trace().on(id, 8, () -> "REPAIRED");
         }
