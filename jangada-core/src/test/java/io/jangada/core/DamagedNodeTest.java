@@ -42,8 +42,6 @@ import io.jangada.core.step.WriteBatch.SalvageFate;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node in term 4 with a damaged disk: entries 1@1 and 2@1 are intact, 3 and 4 are missing, 5@4 and 6@4 are intact
@@ -168,18 +166,6 @@ class DamagedNodeTest {
         Core core = asking();
         expectPromise(core.receive(new VoteRequest(A, ME, 5, 5, 4)), new VoteResponse(ME, A, 5, false), 1);
         expectPromise(core.receive(new VoteRequest(B, ME, 5, 6, 4)), new VoteResponse(ME, B, 5, true), 2);
-    }
-
-    /** The last write is intact, but the node has crashed before a checkpoint. It may have acknowledged that write. */
-    @ParameterizedTest
-    @ValueSource(longs = {4, 5})
-    void olderDamageDoesNotHideAnIntactLastWrite(long provenIndex) {
-        Promised promised = new Promised(new LogPosition(provenIndex, 4), END);
-        Core core = Core.recovered(new Recovered(log(2, promised, List.of(AFTER_GAP)), 0));
-        core.tick();
-        Effects rejected = core.receive(new VoteRequest(A, ME, 5, 5, 4));
-        expectPromise(rejected, new VoteResponse(ME, A, 5, false), 1);
-        assertThat(written(rejected).promised()).isEqualTo(PROMISED);
     }
 
     @Test

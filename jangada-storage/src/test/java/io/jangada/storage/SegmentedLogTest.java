@@ -306,7 +306,7 @@ class SegmentedLogTest {
                                 0,
                                 List.of(),
                                 List.of(),
-                                new Promised(new LogPosition(9, 1), new LogPosition(12, 1)),
+                                new Promised(new LogPosition(12, 1), new LogPosition(12, 1)),
                                 List.of(new Salvage(4, 12, List.of(new TermStart(4, 1)), List.of()))));
                 assertThat(log.read(4, 12, Integer.MAX_VALUE)).hasSize(9);
                 assertThat(log.read(1, 12, Integer.MAX_VALUE)).isEmpty();

@@ -103,21 +103,7 @@ public final class LogDamage {
         if (recovered.applied() > log.lastIndex()) {
             certain = max(certain, new LogPosition(recovered.applied(), appliedTerm(recovered)));
         }
-        return certain.isAfter(log.last()) ? withIntactSuccessors(certain, disk.salvage()) : certain;
-    }
-
-    /**
-     * Extends a durable position over the intact entries that follow it without a gap. The node may have acknowledged
-     * them just before a crash, and without the older damage they would be in its log.
-     */
-    private static LogPosition withIntactSuccessors(LogPosition durable, List<Salvage> parts) {
-        LogPosition end = durable;
-        for (Salvage part : parts) {
-            if (part.firstIndex() <= durable.index() + 1) {
-                end = max(end, part.last());
-            }
-        }
-        return end;
+        return certain;
     }
 
     /**

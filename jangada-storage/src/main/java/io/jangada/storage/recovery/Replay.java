@@ -138,21 +138,38 @@ final class Replay {
                 index.termOf(index.baseIndex()),
                 index.terms(),
                 List.copyOf(memberships.headMap(index.lastIndex(), true).values()),
-                promised(proven),
+                promised(proven, salvage),
                 salvage);
     }
 
-    private Promised promised(LogPosition proven) {
+    private Promised promised(LogPosition proven, List<Salvage> salvage) {
         LogPosition present = lastBeforeGap();
         LogPosition certain = promised.certain();
         if (!isComplete()) {
             certain = later(later(certain, certainBeforeLoss), proven.isAfter(last) ? last : proven);
+        }
+        if (certain.isAfter(present)) {
+            certain = withIntactSuccessors(certain, salvage);
         }
         LogPosition possible = later(later(promised.possible(), last), certain);
         if (!possible.isAfter(present)) {
             return Promised.NOTHING;
         }
         return new Promised(certain.isAfter(present) ? certain : NOWHERE, possible);
+    }
+
+    /**
+     * Extends a durable position over the intact entries that follow it without a gap. The node may have acknowledged
+     * them just before a crash, and without the older damage they would be in its log.
+     */
+    private static LogPosition withIntactSuccessors(LogPosition durable, List<Salvage> parts) {
+        LogPosition end = durable;
+        for (Salvage part : parts) {
+            if (part.firstIndex() <= durable.index() + 1) {
+                end = later(end, part.last());
+            }
+        }
+        return end;
     }
 
     private static LogPosition later(LogPosition one, LogPosition other) {

@@ -66,6 +66,16 @@ class CheckpointTest {
         assertThat(log.recovered().promised().certain().index()).isZero();
     }
 
+    /** The node may have acknowledged entry 3, which no checkpoint proves durable. */
+    @Test
+    void anIntactLastWriteAfterOlderDamageIsCertainEvenIfItIsLostLater() throws IOException {
+        restartWithDamageAt(IN_ENTRY_2);
+        assertThat(log.recovered().promised().certain()).isEqualTo(new LogPosition(3, 1));
+        restartWithDamageAt(IN_ENTRY_3);
+        assertThat(log.recovered().salvage()).isEmpty();
+        assertThat(log.recovered().promised().certain()).isEqualTo(new LogPosition(3, 1));
+    }
+
     @Test
     void itProvesTheLastWriteDurable() throws IOException {
         checkpoint(0);

@@ -84,9 +84,8 @@ class RestartOnDamageTest {
             try (SegmentedLog log = open()) {
                 assertThat(log.recovered().firstIndex()).isEqualTo(5);
                 assertThat(log.recovered().lastIndex()).isEqualTo(5);
-                // Entry 8 was the last one when the gap was found, and entry 9 is the last one now. Neither is proved
-                // to be durable.
-                assertThat(log.recovered().promised().certain().index()).isEqualTo(7);
+                // Only entry 7 is proved to be durable, but the intact entries after it count too.
+                assertThat(log.recovered().promised().certain().index()).isEqualTo(9);
                 assertThat(log.recovered().promised().possible().index()).isEqualTo(9);
                 assertSalvage(log, tuple(7L, 9L));
             }
@@ -168,7 +167,7 @@ class RestartOnDamageTest {
         try (SegmentedLog log = open()) {
             assertSalvage(log, tuple(2L, 5L));
             assertThat(log.recovered().promised().possible()).isEqualTo(new LogPosition(5, 2));
-            assertThat(log.recovered().promised().certain()).isEqualTo(new LogPosition(3, 1));
+            assertThat(log.recovered().promised().certain()).isEqualTo(new LogPosition(5, 2));
         }
     }
 
