@@ -1,5 +1,6 @@
 package io.jangada.verify.library;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.verify.SourceTree;
@@ -149,8 +150,9 @@ final class ConsumersTest {
                     }
                 }
                 """);
-        List<String> jars =
-                CLASS_PATHS.get("jangada-embedded").stream().map(Path::toString).toList();
+        List<String> jars = requireNonNull(CLASS_PATHS.get("jangada-embedded")).stream()
+                .map(Path::toString)
+                .toList();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command =
                 List.of(java, "-XX:TieredStopAtLevel=1", "-cp", String.join(File.pathSeparator, jars), "App.java");
