@@ -128,7 +128,7 @@ class SimulationTest {
             // Few nodes are idle for a second.
             case READ_AFTER_RESTART -> 100;
             // Such a batch is expensive.
-            case HUGE_BATCH_APPLIED -> 500;
+            case HUGE_BATCH_APPLIED -> 1_000;
             case IDLE_LEADER_STOPPED, HOST_CALL_INTERRUPTED -> 20;
             // These need membership changes and a further condition.
             case WITNESS_PROMOTED, LATE_REMOVAL -> 200;
