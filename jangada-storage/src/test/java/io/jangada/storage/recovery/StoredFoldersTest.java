@@ -53,7 +53,7 @@ class StoredFoldersTest {
                 2,
                 List.of(new TermStart(4, 2)),
                 List.of(new MembershipAt(5, MEMBERSHIP)),
-                new Promised(new LogPosition(8, 4), new LogPosition(9, 4)),
+                new Promised(new LogPosition(9, 4), new LogPosition(9, 4)),
                 List.of(new Salvage(7, 9, List.of(new TermStart(7, 2), new TermStart(8, 4)), List.of())));
         for (int round = 0; round < 2; round++) {
             try (SegmentedLog log = SegmentedLog.open(folder, OWNER, OPTIONS)) {
