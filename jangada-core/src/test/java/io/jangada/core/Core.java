@@ -79,6 +79,10 @@ final class Core {
         return new Core(membership, recovered, Limits.DEFAULT);
     }
 
+    static Core recovered(Recovered recovered, Membership membership, long incarnation) {
+        return new Core(membership, recovered, Limits.DEFAULT, Options.DEFAULT.withIncarnation(incarnation));
+    }
+
     static SnapshotMeta snapshot(long index, long term) {
         return snapshot(index, term, 100);
     }

@@ -179,7 +179,8 @@ final class RemovalCheck {
             own = context.memberships.at(own.index() - 1);
         }
         boolean fromLeader = answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
-        if (hasThisFolder(own)) {
+        // Index 0 does not date the addition: a node that has lost its snapshot falls back to its settings.
+        if (own.index() > 0 && hasThisFolder(own)) {
             // A later leader may have replaced the entries of this node, so its memberships can have lower indexes.
             return answer.index() > own.index()
                     || (fromLeader && answer.term() > context.log.last().term());

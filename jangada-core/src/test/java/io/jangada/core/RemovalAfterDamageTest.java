@@ -1,0 +1,43 @@
+package io.jangada.core;
+
+import static io.jangada.core.Core.A;
+import static io.jangada.core.Core.B;
+import static io.jangada.core.Core.ME;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.core.config.Recovered;
+import io.jangada.core.message.ChangeResponse;
+import io.jangada.core.message.ForwardOutcome;
+import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.HardState;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.TermStart;
+import io.jangada.core.step.Event;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A node that has lost its snapshot knows only its configured membership, which does not date its addition. */
+class RemovalAfterDamageTest {
+    @Test
+    void onlyALeaderConvincesANodeWithoutItsSnapshotThatItWasRemoved() {
+        Membership configured = Membership.ofVoters(Map.of(ME, folder(11), A, folder(12), B, folder(13)));
+        LogState log = new LogState(new HardState(4, NodeId.NONE), 11, 12, 3, List.of(new TermStart(11, 4)), List.of());
+        Core core = Core.recovered(new Recovered(log, 0), configured, 11);
+        core.step(new Event.PeerConnected(A, 12, true));
+        core.after(1_000);
+
+        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.NOT_LEADER, null, 7));
+        assertThat(core.raft.isRemoved()).as("after the answer of a follower").isFalse();
+
+        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.REFUSED, ChangeRefusal.NOT_A_MEMBER, 14));
+        assertThat(core.raft.isRemoved()).as("after the answer of the leader").isTrue();
+    }
+
+    private static MemberInfo folder(long incarnation) {
+        return MemberInfo.UNKNOWN.withIncarnation(incarnation);
+    }
+}
