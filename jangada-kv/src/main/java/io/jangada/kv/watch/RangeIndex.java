@@ -3,29 +3,95 @@ package io.jangada.kv.watch;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.mvcc.KeyRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the watched ranges that contain a key. */
+/**
+ * Finds the watched ranges that contain a key.
+ *
+ * <p>The ranges form an interval tree: a treap in the order of their starts, whose nodes hold the highest end of their
+ * subtree. Adding and removing take logarithmic time. Finding takes at most logarithmic time for each result.
+ */
 final class RangeIndex {
+    /** Orders the ends of ranges. Null stands for no upper bound. */
+    private static final Comparator<@Nullable Bytes> ENDS = Comparator.nullsLast(Comparator.<Bytes>naturalOrder());
+
     private final Map<Bytes, List<Subscribers>> keys = new HashMap<>();
-    /** For each boundary of a range, the ranges that contain the keys from there to the next boundary. */
-    private final NavigableMap<Bytes, List<Subscribers>> parts = new TreeMap<>();
+    private @Nullable Node root;
+
+    /** One range with its subscribers. */
+    private static final class Node {
+        final KeyRange range;
+        final List<Subscribers> subscribers = new ArrayList<>(1);
+        /** Random, so that no order of requests unbalances the tree. Results do not depend on it. */
+        final int priority = ThreadLocalRandom.current().nextInt();
+
+        @Nullable
+        Node left;
+
+        @Nullable
+        Node right;
+
+        @Nullable
+        Bytes highestEnd;
+
+        Node(KeyRange range) {
+            this.range = range;
+            this.highestEnd = range.end();
+        }
+
+        Node withChildren(@Nullable Node newLeft, @Nullable Node newRight) {
+            left = newLeft;
+            right = newRight;
+            highestEnd = range.end();
+            include(newLeft);
+            include(newRight);
+            return this;
+        }
+
+        private void include(@Nullable Node child) {
+            if (child != null && ENDS.compare(child.highestEnd, highestEnd) > 0) {
+                highestEnd = child.highestEnd;
+            }
+        }
+    }
+
+    /** Orders ranges by start, then by end. A single key is equal to the range from that key on. */
+    static int compare(KeyRange one, KeyRange other) {
+        int order = one.start().compareTo(other.start());
+        return order != 0 ? order : ENDS.compare(one.end(), other.end());
+    }
 
     void add(Subscribers subscribers) {
         KeyRange range = subscribers.range();
         if (range.single()) {
-            keys.computeIfAbsent(range.start(), key -> new ArrayList<>()).add(subscribers);
+            keys.computeIfAbsent(range.start(), key -> new ArrayList<>(1)).add(subscribers);
         } else if (!range.isEmpty()) {
-            addBoundary(range.start());
-            if (range.end() != null) {
-                addBoundary(range.end());
-            }
-            partsOf(range).values().forEach(part -> part.add(subscribers));
+            root = add(root, subscribers);
         }
+    }
+
+    private static Node add(@Nullable Node tree, Subscribers added) {
+        Node node = tree == null ? new Node(added.range()) : tree;
+        int order = compare(added.range(), node.range);
+        if (order == 0) {
+            node.subscribers.add(added);
+            return node;
+        }
+        if (order < 0) {
+            Node left = add(node.left, added);
+            return left.priority > node.priority
+                    ? left.withChildren(left.left, node.withChildren(left.right, node.right))
+                    : node.withChildren(left, node.right);
+        }
+        Node right = add(node.right, added);
+        return right.priority > node.priority
+                ? right.withChildren(node.withChildren(node.left, right.left), right.right)
+                : node.withChildren(node.left, right);
     }
 
     void remove(Subscribers subscribers) {
@@ -35,60 +101,69 @@ final class RangeIndex {
                 list.remove(subscribers);
                 return list.isEmpty() ? null : list;
             });
-        } else if (!range.isEmpty()) {
-            partsOf(range).values().forEach(part -> part.remove(subscribers));
-            removeUselessBoundary(range.start());
-            if (range.end() != null) {
-                removeUselessBoundary(range.end());
-            }
+        } else {
+            root = remove(root, subscribers);
         }
     }
 
-    private NavigableMap<Bytes, List<Subscribers>> partsOf(KeyRange range) {
-        Bytes end = range.end();
-        return end == null ? parts.tailMap(range.start(), true) : parts.subMap(range.start(), true, end, false);
-    }
-
-    private void addBoundary(Bytes key) {
-        if (!parts.containsKey(key)) {
-            parts.put(key, new ArrayList<>(partBefore(key)));
+    private static @Nullable Node remove(@Nullable Node node, Subscribers removed) {
+        if (node == null) {
+            return null;
         }
-    }
-
-    private void removeUselessBoundary(Bytes key) {
-        List<Subscribers> part = parts.get(key);
-        if (part != null && part.equals(partBefore(key))) {
-            parts.remove(key);
+        int order = compare(removed.range(), node.range);
+        if (order == 0) {
+            node.subscribers.remove(removed);
+            return node.subscribers.isEmpty() ? join(node.left, node.right) : node;
         }
+        return order < 0
+                ? node.withChildren(remove(node.left, removed), node.right)
+                : node.withChildren(node.left, remove(node.right, removed));
     }
 
-    private List<Subscribers> partBefore(Bytes key) {
-        Map.Entry<Bytes, List<Subscribers>> before = parts.lowerEntry(key);
-        return before == null ? List.of() : before.getValue();
+    /** Joins two trees. All ranges of the first must precede those of the second. */
+    private static @Nullable Node join(@Nullable Node first, @Nullable Node second) {
+        if (first == null || second == null) {
+            return first == null ? second : first;
+        }
+        return first.priority > second.priority
+                ? first.withChildren(first.left, join(first.right, second))
+                : second.withChildren(join(first, second.left), second.right);
     }
 
     boolean isEmpty() {
-        return keys.isEmpty() && parts.isEmpty();
+        return keys.isEmpty() && root == null;
     }
 
     boolean contains(Bytes key) {
-        return keys.containsKey(key) || !rangesWith(key).isEmpty();
+        Node node = root;
+        while (node != null && !node.range.contains(key)) {
+            // If a range on the left ends after the key but starts after it too, so do all ranges on the right.
+            node = endsAfter(node.left, key) ? node.left : node.right;
+        }
+        return node != null || keys.containsKey(key);
     }
 
     /** Returns the subscribers of this key and of all ranges that contain it. */
     List<Subscribers> find(Bytes key) {
-        List<Subscribers> single = keys.get(key);
-        List<Subscribers> ranges = rangesWith(key);
-        if (single == null || ranges.isEmpty()) {
-            return single == null ? ranges : single;
-        }
-        List<Subscribers> both = new ArrayList<>(single);
-        both.addAll(ranges);
-        return both;
+        List<Subscribers> found = new ArrayList<>(keys.getOrDefault(key, List.of()));
+        find(root, key, found);
+        return found;
     }
 
-    private List<Subscribers> rangesWith(Bytes key) {
-        Map.Entry<Bytes, List<Subscribers>> part = parts.floorEntry(key);
-        return part == null ? List.of() : part.getValue();
+    private static void find(@Nullable Node node, Bytes key, List<Subscribers> found) {
+        if (node == null || !endsAfter(node, key)) {
+            return;
+        }
+        find(node.left, key, found);
+        if (node.range.start().compareTo(key) <= 0) {
+            if (ENDS.compare(node.range.end(), key) > 0) {
+                found.addAll(node.subscribers);
+            }
+            find(node.right, key, found);
+        }
+    }
+
+    private static boolean endsAfter(@Nullable Node tree, Bytes key) {
+        return tree != null && ENDS.compare(tree.highestEnd, key) > 0;
     }
 }

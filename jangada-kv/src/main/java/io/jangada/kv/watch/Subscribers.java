@@ -15,11 +15,21 @@ final class Subscribers {
     private final Key key;
     private final History history = new History();
     private final Set<Watch> watches = new LinkedHashSet<>();
-    private final List<WatchEvent> pending = new ArrayList<>();
+    private List<WatchEvent> pending = new ArrayList<>(1);
     private long checkedAt;
 
-    /** The range, and whether events contain the versions that they replaced. */
-    record Key(KeyRange range, boolean previous) {}
+    /**
+     * The range, and whether events contain the versions that they replaced. The order keeps a hash map fast if clients
+     * choose keys with equal hash codes.
+     */
+    record Key(KeyRange range, boolean previous) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            int order = RangeIndex.compare(range, other.range);
+            order = order != 0 ? order : Boolean.compare(range.single(), other.range.single());
+            return order != 0 ? order : Boolean.compare(previous, other.previous);
+        }
+    }
 
     Subscribers(Key key) {
         this.key = key;
@@ -49,8 +59,13 @@ final class Subscribers {
 
     /** Adds the collected changes to the history. */
     void endRevision(long revision) {
-        history.add(revision, List.copyOf(pending));
-        pending.clear();
+        history.add(revision, pending);
+        discardRevision();
+    }
+
+    /** Discards the collected changes. */
+    void discardRevision() {
+        pending = new ArrayList<>(1);
     }
 
     /** Lets watches that lag far behind continue in the store, up to the last revision in the memory. */

@@ -39,6 +39,12 @@ public final class Watches {
     private static final int STEP_REVISIONS = 10_000;
 
     /**
+     * The limit for pairs of a change and a range in one step. Without it, a change of many keys in many overlapping
+     * ranges would need quadratic memory.
+     */
+    private static final int STEP_MATCHES = 100_000;
+
+    /**
      * The pause after a publication, for each watch that gets changes. A change for many watches costs more than its
      * use by one, so the changes during the pause are sent together.
      */
@@ -56,6 +62,9 @@ public final class Watches {
     private final Map<Subscribers.Key, Subscribers> subscribers = new HashMap<>();
     private final RangeIndex index = new RangeIndex();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    /** The number of subscribers that need the replaced versions. */
+    private int withPrevious;
+
     private volatile boolean active;
     /** The thread that applied the last change. */
     private volatile @Nullable Thread applying;
@@ -98,6 +107,7 @@ public final class Watches {
                 Subscribers all = subscribers.computeIfAbsent(new Subscribers.Key(range, previous), wanted -> {
                     Subscribers added = new Subscribers(wanted);
                     index.add(added);
+                    withPrevious += previous ? 1 : 0;
                     return added;
                 });
                 long next = startRevision <= 0 ? Math.max(current, published) + 1 : startRevision;
@@ -118,6 +128,7 @@ public final class Watches {
             if (all.watches().remove(watch) && all.watches().isEmpty()) {
                 subscribers.remove(all.key());
                 index.remove(all);
+                withPrevious -= all.key().previous() ? 1 : 0;
                 active = !subscribers.isEmpty();
             }
         }
@@ -214,10 +225,7 @@ public final class Watches {
         // The watches leave the memory before the revision is published, so that none counts as complete until there.
         if (meta.compactRevision() > published + 1) {
             // Some of the changes are compacted already. Each watch finds out whether it needs them.
-            changed.addAll(subscribers.values());
-            for (Subscribers all : changed) {
-                all.leaveMemory(until);
-            }
+            continueInStore(until, changed);
         } else {
             until = read(state, until, changed);
             for (Subscribers all : changed) {
@@ -229,6 +237,15 @@ public final class Watches {
         return until < meta.revision();
     }
 
+    /** Lets all watches read the changes up to this revision from the store. */
+    private void continueInStore(long until, Set<Subscribers> changed) {
+        for (Subscribers all : subscribers.values()) {
+            all.discardRevision();
+            all.leaveMemory(until);
+            changed.add(all);
+        }
+    }
+
     /**
      * Adds new changes to the memory of their ranges.
      *
@@ -236,29 +253,42 @@ public final class Watches {
      * @return the revision up to which all changes were added, at most {@code until}
      */
     private long read(Snapshot state, long until, Set<Subscribers> changed) {
-        boolean previous = subscribers.keySet().stream().anyMatch(Subscribers.Key::previous);
         long bytes = 0;
-        try (EventReader reader = new EventReader(state, published + 1, index::contains, previous)) {
+        long matches = 0;
+        try (EventReader reader = new EventReader(state, published + 1, index::contains, withPrevious > 0)) {
             long revision = reader.nextRevision();
             for (int revisions = 1; revision != 0; revisions++) {
                 Set<Subscribers> now = new LinkedHashSet<>();
-                for (WatchEvent event : reader.read()) {
+                List<WatchEvent> events = reader.read();
+                long maxMatches = matches + STEP_MATCHES + 2L * (events.size() + subscribers.size());
+                for (WatchEvent event : events) {
                     bytes += event.sizeBytes();
-                    for (Subscribers all : index.find(event.kv().key())) {
-                        all.collect(event);
-                        now.add(all);
+                    matches += collect(event, now);
+                    if (matches > maxMatches) {
+                        continueInStore(revision, changed);
+                        return revision;
                     }
                 }
                 for (Subscribers all : now) {
                     all.endRevision(revision);
                 }
                 changed.addAll(now);
-                if (bytes >= STEP_BYTES || revisions == STEP_REVISIONS) {
+                if (bytes >= STEP_BYTES || matches >= STEP_MATCHES || revisions == STEP_REVISIONS) {
                     return revision;
                 }
                 revision = reader.nextRevision();
             }
         }
         return until;
+    }
+
+    /** Passes a change to the ranges that contain it, adds them to the set, and returns their number. */
+    private int collect(WatchEvent event, Set<Subscribers> changed) {
+        List<Subscribers> found = index.find(event.kv().key());
+        for (Subscribers all : found) {
+            all.collect(event);
+            changed.add(all);
+        }
+        return found.size();
     }
 }

@@ -40,6 +40,28 @@ class RangeIndexTest {
         }
     }
 
+    /** An index with a list for each boundary would hold five billion references. */
+    @Test
+    void overlappingRangesNeedLinearMemory() {
+        RangeIndex index = new RangeIndex();
+        List<Subscribers> all = new ArrayList<>();
+        for (int i = 0; i < 100_000; i++) {
+            all.add(new Subscribers(new Subscribers.Key(KeyRange.of(numbered(i), Bytes.of("app0")), false)));
+            index.add(all.get(i));
+        }
+        assertThat(index.find(numbered(2))).isEqualTo(all.subList(0, 3));
+        assertThat(index.find(numbered(99_999))).isEqualTo(all);
+        for (Subscribers removed : all) {
+            assertThat(index.find(Bytes.of("b"))).isEmpty();
+            index.remove(removed);
+        }
+        assertThat(index.isEmpty()).isTrue();
+    }
+
+    private static Bytes numbered(int number) {
+        return Bytes.of("app/" + (1_000_000 + number));
+    }
+
     private static KeyRange range(Random random) {
         int dice = random.nextInt(6);
         Bytes end = dice == 0 ? Bytes.EMPTY : dice == 1 ? Bytes.of("\0") : key(random.nextInt(8));

@@ -64,6 +64,28 @@ class WatchesTest {
         store.batchApplied(index);
     }
 
+    @Test
+    void aChangeOfManyKeysInManyOverlappingRangesIsReadFromTheStore() {
+        List<Watch> all = new ArrayList<>();
+        for (int i = 1_000; i < 2_000; i++) {
+            apply(put("k" + i, 1));
+        }
+        for (int i = 1_000; i < 2_000; i++) {
+            all.add(watches.open(Bytes.of("k" + i), ALL, 0, false, calls::incrementAndGet));
+        }
+        apply(put("k1999", 1));
+        apply(new DeleteRangeRequest(Bytes.of("k"), ALL, false));
+        apply(put("z", 1));
+
+        for (int i = 0; i < 1_000; i += 111) {
+            Watch watch = all.get(i);
+            assertThat(watch.readsStore()).isTrue();
+            assertThat(watch.poll(MEBIBYTE).events()).hasSize(1 + 1_000 - i);
+            assertThat(watch.poll(MEBIBYTE).events()).hasSize(1);
+            assertThat(watch.poll(MEBIBYTE).events()).isEmpty();
+        }
+    }
+
     private static PutRequest put(String key, int valueBytes) {
         return new PutRequest(Bytes.of(key), Bytes.wrap(new byte[valueBytes]), 0, false, false, false);
     }
