@@ -2,34 +2,65 @@ package io.jangada.server.config;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
 
 /** Finds the known name that is most similar to an unknown one, for suggestions in error messages. */
 public final class NearestName {
+    /** Longer than every known name. It limits the time of a comparison. */
+    private static final int MAX_CHARS = 64;
 
     private NearestName() {}
 
     /** Returns the most similar known name; empty if even that one differs in too many characters. */
     public static Optional<String> of(String given, Collection<String> known) {
-        return known.stream()
-                .min(Comparator.comparingInt(name -> edits(given, name)))
-                .filter(name -> edits(given, name) <= Math.max(2, name.length() / 4));
+        return nearest(given, known, UnaryOperator.identity(), length -> Math.max(2, length / 4));
     }
 
+    /**
+     * Returns the known name of which the given one is probably a misspelling. Case and separators do not count, and
+     * short names must be more similar than for {@link #of}.
+     */
+    public static Optional<String> ofMisspelling(String given, Collection<String> known) {
+        return nearest(
+                given,
+                known,
+                name -> name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", ""),
+                length -> Math.min(2, length / 3));
+    }
+
+    private static Optional<String> nearest(
+            String given, Collection<String> known, UnaryOperator<String> normal, IntUnaryOperator maxEdits) {
+        if (given.length() > MAX_CHARS) {
+            return Optional.empty();
+        }
+        String from = normal.apply(given);
+        return known.stream()
+                .filter(name -> edits(from, normal.apply(name)) <= maxEdits.applyAsInt(name.length()))
+                .min(Comparator.comparingInt(name -> edits(from, normal.apply(name))));
+    }
+
+    /** Returns the number of characters to insert, delete, replace or swap with their neighbor. */
     private static int edits(String from, String to) {
-        int[] previous = new int[to.length() + 1];
-        for (int j = 0; j <= to.length(); j++) {
-            previous[j] = j;
-        }
-        for (int i = 1; i <= from.length(); i++) {
-            int[] current = new int[to.length() + 1];
-            current[0] = i;
-            for (int j = 1; j <= to.length(); j++) {
-                int change = previous[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                current[j] = Math.min(change, 1 + Math.min(previous[j], current[j - 1]));
+        int[][] edits = new int[from.length() + 1][to.length() + 1];
+        for (int i = 0; i <= from.length(); i++) {
+            for (int j = 0; j <= to.length(); j++) {
+                if (i == 0 || j == 0) {
+                    edits[i][j] = i + j;
+                    continue;
+                }
+                int change = edits[i - 1][j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+                edits[i][j] = Math.min(change, 1 + Math.min(edits[i - 1][j], edits[i][j - 1]));
+                if (i > 1
+                        && j > 1
+                        && from.charAt(i - 1) == to.charAt(j - 2)
+                        && from.charAt(i - 2) == to.charAt(j - 1)) {
+                    edits[i][j] = Math.min(edits[i][j], 1 + edits[i - 2][j - 2]);
+                }
             }
-            previous = current;
         }
-        return previous[to.length()];
+        return edits[from.length()][to.length()];
     }
 }

@@ -10,7 +10,6 @@ import io.jangada.server.memory.MemoryReservation;
 import io.jangada.server.web.Exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +64,7 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
         MethodDescriptor<Q, A> method = definition.getMethodDescriptor();
         call.run(() -> {
             try {
-                List<Q> messages = JsonRequests.read(method, body.toString(StandardCharsets.UTF_8));
+                List<Q> messages = JsonRequests.read(method, body);
                 call.begin(definition.getServerCallHandler().startCall(call, new Metadata()), messages);
             } catch (StatusRuntimeException e) {
                 call.end(e.getStatus());

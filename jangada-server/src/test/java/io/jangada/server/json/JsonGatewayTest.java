@@ -90,6 +90,20 @@ class JsonGatewayTest {
     }
 
     @Test
+    void transactionsCanBeNestedAsDeeplyAsInGrpc() throws Exception {
+        assertThat(post("kv/txn", nestedTransactions(128))).startsWith("200 ");
+        for (int depth : new int[] {129, 140, 10_000}) {
+            assertThat(post("kv/txn", nestedTransactions(depth)))
+                    .isEqualTo(error(400, 3, "too many operations in txn request"));
+        }
+    }
+
+    private static String nestedTransactions(int depth) {
+        return "{'success':[{'request_txn':".repeat(depth - 1) + "{'success':[{'request_range':{'key':'YQ=='}}]}"
+                + "}]}".repeat(depth - 1);
+    }
+
+    @Test
     void errorsHaveTheFieldsOfAllVersionsOfEtcd() throws Exception {
         put(3);
         assertThat(post("kv/put", "{}")).isEqualTo(error(400, 3, "key is not provided"));
@@ -158,10 +172,10 @@ class JsonGatewayTest {
         assertInvalid("{'key':", "End of input");
         assertInvalid("{'key':'YQ=='}}", "line 1 column 15");
         assertInvalid("{key:'YQ=='}", "line 1 column 3");
-        assertInvalid("hello", "Expect message object");
-        assertInvalid("[]", "Expect message object");
+        assertInvalid("hello", "must be an object");
+        assertInvalid("[]", "must be an object");
         assertInvalid("{'key':'plain text'}", "must be encoded in Base64");
-        assertInvalid("{'key':'YQ==','lease':'many'}", "not a number");
+        assertInvalid("{'key':'YQ==','lease':'many'}", "lease is 'many', but must be an integer");
         assertInvalid("{'key':'YQ=='}{'key':'YQ=='}", "more than one object");
         assertInvalid("{'x':[" + "0,".repeat(1_000_000) + "0]}", "more than 100000 values");
         assertInvalid("{'x':" + "[".repeat(50_000) + "]".repeat(50_000) + "}", "Nesting limit");
