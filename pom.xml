@@ -55,6 +55,7 @@
     <gson.version>2.12.1</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jctools.version>4.0.7</jctools.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
@@ -187,6 +188,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -23,6 +23,7 @@ module io.jangada.server {
     requires io.netty.transport.unix.common;
     requires micrometer.core;
     requires micrometer.registry.prometheus;
+    requires org.jose4j;
     requires org.slf4j;
     requires org.snakeyaml.engine.v2;
     // Only the server process logs with Logback. A program with an embedded server chooses its own provider.

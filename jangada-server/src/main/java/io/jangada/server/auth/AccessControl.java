@@ -39,7 +39,7 @@ public final class AccessControl {
 
     /** Returns a token of a user who has just identified. */
     public String tokenFor(String user) {
-        return tokens.issue(new TokenClaims(user, store.auth().revision()), store.auth());
+        return tokens.issue(TokenClaims.of(user, store.auth()), store.auth());
     }
 
     /** Returns a new random key, with which the members sign tokens. */
@@ -65,7 +65,7 @@ public final class AccessControl {
             if (claims == null || user == null) {
                 throw new ServerException(ServerError.INVALID_TOKEN);
             }
-            if (claims.revision() < user.since()) {
+            if (!claims.areCurrent(user)) {
                 throw new KvException(KvError.OLD_CREDENTIALS);
             }
             return user;

@@ -1,52 +1,46 @@
 package io.jangada.server.auth;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.Key;
-import java.security.KeyFactory;
-import java.security.PublicKey;
-import java.security.interfaces.RSAPrivateCrtKey;
-import java.security.spec.RSAPublicKeySpec;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.crypto.spec.SecretKeySpec;
+import java.util.regex.Pattern;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON Web Tokens with the claims of etcd: {@code username}, {@code revision} and {@code exp}. All members have the
- * same keys, so each accepts the tokens of the others and of etcd.
+ * JSON Web Tokens with the claims of etcd ({@code username}, {@code revision}, {@code exp}, {@code nbf}) and the
+ * optional claim {@code credential}. All members have the same keys, so each accepts the tokens of the others and of
+ * etcd.
  */
 final class JwtTokens implements Tokens {
     private static final int MAX_CHECKED = 10_000;
 
-    private final JwtAlgorithm algorithm;
-    private final @Nullable Key signingKey;
-    private final Key checkingKey;
+    /** The library skips characters that are not Base64, so it would accept altered tokens. */
+    private static final Pattern FORM = Pattern.compile("[\\w=-]++\\.[\\w=-]++\\.[\\w=-]++");
+
+    private final JwtKeys keys;
     private final long ttlSeconds;
     private final InstantSource clock;
-    /** The valid tokens of recent calls, because checking a signature takes long. */
-    private final Map<String, Checked> checked = new ConcurrentHashMap<>();
+    /** The signed tokens of recent calls, because checking a signature takes long. */
+    private final Map<Digest, Checked> checked = new ConcurrentHashMap<>();
 
-    private record Checked(TokenClaims claims, long expiresAt) {}
+    private record Checked(TokenClaims claims, long notBefore, long expiresAt) {}
 
-    private JwtTokens(
-            JwtAlgorithm algorithm, @Nullable Key signingKey, Key checkingKey, Duration ttl, InstantSource clock) {
-        this.algorithm = algorithm;
-        this.signingKey = signingKey;
-        this.checkingKey = checkingKey;
+    private JwtTokens(JwtKeys keys, Duration ttl, InstantSource clock) {
+        this.keys = keys;
         this.ttlSeconds = Math.max(1, ttl.toSeconds());
         this.clock = clock;
     }
@@ -61,42 +55,25 @@ final class JwtTokens implements Tokens {
     }
 
     static JwtTokens of(TokenSettings.Jwt settings, Duration ttl, InstantSource clock) {
-        JwtAlgorithm algorithm = JwtAlgorithm.of(settings.signMethod())
-                .orElseThrow(() -> new IllegalArgumentException("unknown sign-method '" + settings.signMethod()
-                        + "'. Use RS256, PS256, ES256, HS256, or these with 384 or 512, or EdDSA"));
-        KeyFile privateFile = settings.privateKey() == null ? null : new KeyFile(settings.privateKey(), algorithm);
-        KeyFile publicFile = settings.publicKey() == null ? null : new KeyFile(settings.publicKey(), algorithm);
-        if (algorithm.hasSharedSecret()) {
-            if (privateFile == null) {
-                throw new IllegalArgumentException(
-                        "sign-method " + algorithm.name() + " needs the file with the shared secret as priv-key");
-            }
-            Key secret = new SecretKeySpec(privateFile.secret(), algorithm.jdkName());
-            return new JwtTokens(algorithm, secret, secret, ttl, clock);
+        JwtTokens tokens = new JwtTokens(JwtKeys.read(settings), ttl, clock);
+        if (tokens.keys.signing() == null) {
+            // Initializes the library, which would delay an event loop at the first request.
+            var unused = tokens.signature();
+        } else if (tokens.parse(tokens.issue(new TokenClaims("", 0), AuthState.EMPTY)) == null) {
+            throw new IllegalArgumentException(
+                    "the keys in pub-key and priv-key do not belong together. Use two files that were created together");
         }
-        Key signingKey = privateFile == null ? null : privateFile.privateKey();
-        Key checkingKey = publicFile == null ? publicKeyOf(signingKey) : publicFile.publicKey();
-        JwtTokens tokens = new JwtTokens(algorithm, signingKey, checkingKey, ttl, clock);
-        tokens.requireMatchingKeys();
         return tokens;
     }
 
-    private static PublicKey publicKeyOf(@Nullable Key signingKey) {
-        if (signingKey instanceof RSAPrivateCrtKey rsa) {
-            try {
-                return KeyFactory.getInstance("RSA")
-                        .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
-            } catch (GeneralSecurityException e) {
-                throw new IllegalArgumentException("the private key contains no valid public key", e);
-            }
-        }
-        throw new IllegalArgumentException("this sign-method also needs the file with the public key as pub-key");
-    }
-
-    private void requireMatchingKeys() {
-        if (signingKey != null && parse(sign("", 0)) == null) {
-            throw new IllegalArgumentException("the keys in pub-key and priv-key do not belong together");
-        }
+    private JsonWebSignature signature() {
+        JsonWebSignature signature = new JsonWebSignature();
+        // Otherwise, a client could choose a weaker algorithm.
+        signature.setAlgorithmConstraints(
+                new AlgorithmConstraints(AlgorithmConstraints.ConstraintType.PERMIT, keys.method()));
+        // As etcd, accept short secrets and RSA keys. JwtKeys has checked the type.
+        signature.setDoKeyValidation(false);
+        return signature;
     }
 
     @Override
@@ -106,37 +83,32 @@ final class JwtTokens implements Tokens {
 
     @Override
     public String issue(TokenClaims claims, AuthState state) {
-        return sign(claims.user(), claims.revision());
-    }
-
-    private String sign(String user, long revision) {
-        Key key = signingKey;
-        if (key == null) {
+        if (keys.signing() == null) {
             throw new ServerException(ServerError.CANNOT_ISSUE_TOKENS);
         }
-        JsonObject header = new JsonObject();
-        header.addProperty("alg", algorithm.name());
-        header.addProperty("typ", "JWT");
-        JsonObject claims = new JsonObject();
-        claims.addProperty("username", user);
-        claims.addProperty("revision", revision);
-        claims.addProperty("exp", now() + ttlSeconds);
-        String content = encode(header.toString().getBytes(StandardCharsets.UTF_8)) + "."
-                + encode(claims.toString().getBytes(StandardCharsets.UTF_8));
-        try {
-            return content + "." + encode(algorithm.sign(content.getBytes(StandardCharsets.US_ASCII), key));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("cannot sign tokens with " + algorithm.name() + ": " + e, e);
+        JwtClaims content = new JwtClaims();
+        content.setClaim("username", claims.user());
+        content.setClaim("revision", claims.revision());
+        content.setClaim("exp", now() + ttlSeconds);
+        if (claims.credential() != null) {
+            content.setClaim("credential", claims.credential());
         }
-    }
-
-    private static String encode(byte[] part) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(part);
+        JsonWebSignature signature = signature();
+        signature.setAlgorithmHeaderValue(keys.method());
+        signature.setHeader("typ", "JWT");
+        signature.setPayload(content.toJson());
+        signature.setKey(keys.signing());
+        try {
+            return signature.getCompactSerialization();
+        } catch (JoseException e) {
+            throw new IllegalArgumentException("cannot sign tokens with " + keys.method() + ": " + e.getMessage(), e);
+        }
     }
 
     @Override
     public @Nullable TokenClaims check(String token, AuthState state) {
-        Checked known = checked.get(token);
+        Digest digest = Digest.of(token);
+        Checked known = checked.get(digest);
         if (known == null) {
             known = parse(token);
             if (known == null) {
@@ -145,52 +117,41 @@ final class JwtTokens implements Tokens {
             if (checked.size() >= MAX_CHECKED) {
                 checked.clear();
             }
-            checked.put(token, known);
+            checked.put(digest, known);
         }
-        if (known.expiresAt() <= now()) {
-            checked.remove(token);
-            return null;
-        }
-        return known.claims();
+        long now = now();
+        return known.notBefore() <= now && now < known.expiresAt() ? known.claims() : null;
     }
 
     /** Returns the content of a token, or null if its signature or its content is invalid. */
     private @Nullable Checked parse(String token) {
-        String[] parts = token.split("\\.", -1);
-        if (parts.length != 3) {
+        if (!FORM.matcher(token).matches()) {
             return null;
         }
         try {
-            JsonObject header = json(parts[0]);
-            // Otherwise, a client could choose a weaker algorithm.
-            if (!header.has("alg") || !header.get("alg").getAsString().equals(algorithm.name())) {
-                return null;
-            }
-            byte[] content = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
-            if (!algorithm.verify(content, Base64.getUrlDecoder().decode(parts[2]), checkingKey)) {
-                return null;
-            }
-            JsonObject claims = json(parts[1]);
-            JsonElement user = claims.get("username");
-            JsonElement revision = claims.get("revision");
-            JsonElement expiresAt = claims.get("exp");
-            if (user == null || revision == null) {
-                return null;
-            }
-            return new Checked(
-                    new TokenClaims(user.getAsString(), (long) revision.getAsDouble()),
-                    expiresAt == null ? Long.MAX_VALUE : (long) expiresAt.getAsDouble());
-        } catch (GeneralSecurityException | JsonParseException | IllegalStateException e) {
-            return null;
-        } catch (IllegalArgumentException | UnsupportedOperationException e) {
-            // The Base64 is invalid, or a claim has another type.
+            JsonWebSignature signature = signature();
+            signature.setCompactSerialization(token);
+            signature.setKey(keys.checking());
+            return signature.verifySignature() ? contentOf(JwtClaims.parse(signature.getPayload())) : null;
+        } catch (JoseException | InvalidJwtException | MalformedClaimException | RuntimeException e) {
+            // The library throws unchecked exceptions for headers and numbers of an unexpected type or size.
             return null;
         }
     }
 
-    private static JsonObject json(String part) {
-        String text = new String(Base64.getUrlDecoder().decode(part), StandardCharsets.UTF_8);
-        return JsonParser.parseString(text).getAsJsonObject();
+    private static @Nullable Checked contentOf(JwtClaims claims) throws MalformedClaimException {
+        String user = claims.getStringClaimValue("username");
+        Number revision = claims.getClaimValue("revision", Number.class);
+        if (user == null || revision == null) {
+            return null;
+        }
+        NumericDate notBefore = claims.getNotBefore();
+        NumericDate expiresAt = claims.getExpirationTime();
+        return new Checked(
+                // The revision of etcd is unsigned; the cast limits it to the largest long.
+                new TokenClaims(user, (long) revision.doubleValue(), claims.getStringClaimValue("credential")),
+                notBefore == null ? Long.MIN_VALUE : notBefore.getValue(),
+                expiresAt == null ? Long.MAX_VALUE : expiresAt.getValue());
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class Logins {
             return CompletableFuture.failedFuture(new ServerException(ServerError.AUTH_NOT_ENABLED));
         }
         // If the password changes meanwhile, the token is older than the new one and therefore invalid.
-        TokenClaims claims = new TokenClaims(user, state.revision());
+        TokenClaims claims = TokenClaims.of(user, state);
         return passwords
                 .check(user, password, state, caller)
                 .thenCompose(correct -> access.tokens()

@@ -1,24 +1,37 @@
 package io.jangada.server.auth;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kv.auth.AuthChanges;
 import io.jangada.kv.auth.AuthState;
+import io.jangada.kv.auth.User;
+import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
 import io.jangada.server.error.ServerException;
+import io.jangada.transport.x509.Der;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,11 +161,127 @@ class JwtTokensTest {
                 write("other", "PRIVATE KEY", newKeys("RSA", "").getPrivate().getEncoded());
         Path text = Files.writeString(folder.resolve("text"), "no key");
         assertThatThrownBy(() -> tokens("RS256", publicKey, other)).hasMessageContaining("do not belong together");
-        assertThatThrownBy(() -> tokens("RS256", other, null)).hasMessageContainingAll("other", "instead of a public");
+        assertThatThrownBy(() -> tokens("RS256", other, null)).hasMessageContainingAll("other", "no public key");
         assertThatThrownBy(() -> tokens("ES256", publicKey, null)).hasMessageContainingAll("public", "for ES256");
-        assertThatThrownBy(() -> tokens("RS256", text, null)).hasMessageContainingAll("text", "no key in PEM format");
+        assertThatThrownBy(() -> tokens("RS256", text, null)).hasMessageContainingAll("text", "no public key");
         assertThatThrownBy(() -> tokens("RS256", folder.resolve("none"), null))
-                .hasMessageContainingAll("cannot read", "none");
+                .hasMessageContainingAll("does not exist", "none");
         assertThatThrownBy(() -> tokens("RS9", publicKey, null)).hasMessageContaining("unknown sign-method 'RS9'");
+    }
+
+    /** This is the format of {@code openssl ecparam -genkey}. */
+    @Test
+    void anEcKeyInTheOlderFormatWorks() throws Exception {
+        KeyPair keys = keys("EC", "secp256r1");
+        byte[] older = Der.sequence(
+                Der.integer(BigInteger.ONE),
+                Der.octetString(((ECPrivateKey) keys.getPrivate()).getS().toByteArray()),
+                HexFormat.of().parseHex("a00a06082a8648ce3d030107"));
+        Path publicKey = write("public", "PUBLIC KEY", keys.getPublic().getEncoded());
+        JwtTokens tokens = tokens("ES256", publicKey, write("ec", "EC PRIVATE KEY", older));
+        assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY))
+                .isEqualTo(CLAIMS);
+        assertThatThrownBy(() -> tokens("ES384", publicKey, null)).hasMessageContaining("EC with 256 bits");
+    }
+
+    /** Members of released versions sign and check tokens with these algorithms of the JDK. */
+    @ParameterizedTest
+    @CsvSource({
+        "RS256, RSA, '', SHA256withRSA",
+        "PS256, RSA, '', RSASSA-PSS",
+        "ES256, EC, secp256r1, SHA256withECDSAinP1363Format",
+        "ES512, EC, secp521r1, SHA512withECDSAinP1363Format",
+        "EdDSA, Ed25519, '', Ed25519"
+    })
+    void tokensAreCompatibleWithOtherImplementations(String method, String type, String curve, String jdkName)
+            throws Exception {
+        KeyPair keys = keys(type, curve);
+        JwtTokens tokens = tokens(
+                method,
+                write("public", "PUBLIC KEY", keys.getPublic().getEncoded()),
+                write("private", "PRIVATE KEY", keys.getPrivate().getEncoded()));
+        Signature other = Signature.getInstance(jdkName);
+        if (method.equals("PS256")) {
+            other.setParameter(new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1));
+        }
+        String content = content(method, "'username':'alice','revision':7,'exp':1800000100");
+        other.initSign(keys.getPrivate());
+        other.update(content.getBytes(StandardCharsets.US_ASCII));
+        assertThat(tokens.check(signed(content, other.sign()), AuthState.EMPTY)).isEqualTo(CLAIMS);
+
+        String own = tokens.issue(CLAIMS, AuthState.EMPTY);
+        assertThat(own).startsWith(content + ".");
+        other.initVerify(keys.getPublic());
+        other.update(content.getBytes(StandardCharsets.US_ASCII));
+        assertThat(other.verify(Base64.getUrlDecoder().decode(own.substring(content.length() + 1))))
+                .isTrue();
+    }
+
+    private static String content(String method, String claims) {
+        return encode("{\"alg\":\"" + method + "\",\"typ\":\"JWT\"}") + "."
+                + encode("{" + claims.replace('\'', '"') + "}");
+    }
+
+    private static String signed(String content, byte[] signature) {
+        return content + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
+    }
+
+    private JwtTokens withShortSecret() throws IOException {
+        return tokens("HS256", null, Files.writeString(folder.resolve("secret"), "secret"));
+    }
+
+    /** Returns a token of another issuer, for {@link #withShortSecret}. */
+    private static String tokenWith(String claims) throws GeneralSecurityException {
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec("secret".getBytes(StandardCharsets.US_ASCII), "HmacSHA256"));
+        String content = content("HS256", claims);
+        return signed(content, mac.doFinal(content.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    @Test
+    void aTokenIsValidFromNbfUntilExp() throws Exception {
+        JwtTokens tokens = withShortSecret();
+        String token = tokenWith("'username':'alice','revision':7.0,'nbf':1800000010,'exp':1.80000002e9");
+        assertThat(tokens.check(token, AuthState.EMPTY)).isNull();
+        clock.advance(10);
+        assertThat(tokens.check(token, AuthState.EMPTY)).isEqualTo(CLAIMS);
+        assertThat(tokens.check(token + "!", AuthState.EMPTY)).isNull();
+        clock.advance(10);
+        assertThat(tokens.check(token, AuthState.EMPTY)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'revision':7",
+                "'username':'alice'",
+                "'username':['alice'],'revision':7",
+                "'username':'alice','revision':7,'exp':'never'",
+                "'username':'alice','revision':7,'nbf':'later'",
+                "'username':'alice','revision':7,'nbf':1e30",
+                "'username':'alice','revision':7,'credential':1",
+                "'username':'alice','username':'root','revision':7"
+            })
+    void missingAndMalformedClaimsAreRejected(String claims) throws Exception {
+        assertThat(withShortSecret().check(tokenWith(claims), AuthState.EMPTY)).isNull();
+    }
+
+    @Test
+    void aTokenDoesNotOutliveAPasswordChangeAfterARestore() throws Exception {
+        AuthState backup = AuthChanges.apply(AuthState.EMPTY, new AuthRequest.AddUser("alice", "first"));
+        AuthState lost = backup;
+        for (String role : new String[] {"a", "b", "c"}) {
+            lost = AuthChanges.apply(lost, new AuthRequest.AddRole(role));
+        }
+        JwtTokens tokens = withShortSecret();
+        TokenClaims claims = requireNonNull(tokens.check(tokens.issue(TokenClaims.of("alice", lost), lost), backup));
+        assertThat(claims.areCurrent(alice(backup))).isTrue();
+        assertThat(claims.areCurrent(
+                        alice(AuthChanges.apply(backup, new AuthRequest.ChangePassword("alice", "second")))))
+                .isFalse();
+    }
+
+    private static User alice(AuthState state) {
+        return requireNonNull(state.users().get("alice"));
     }
 }

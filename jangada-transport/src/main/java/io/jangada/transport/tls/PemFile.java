@@ -1,5 +1,6 @@
 package io.jangada.transport.tls;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -7,18 +8,31 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** The content of a PEM file. Text outside of its blocks is ignored. */
-final class PemFile {
+/**
+ * The certificates and keys in a PEM file. Text outside of its blocks is ignored. Each {@link IOException} contains the
+ * path, the reason and what to do.
+ */
+public final class PemFile {
     /** More than enough for the certificates of public authorities or a revocation list with 100,000 entries. */
     private static final int MAX_BYTES = 8 << 20;
 
     private static final String BEGIN = "-----BEGIN ";
     private static final String DASHES = "-----";
+
+    /** The label of a block and the end of its first line (RFC 7468, §3). */
+    private static final Pattern LABEL = Pattern.compile("([ -,.-~]{1,64})-----");
 
     /** A block with a label, such as CERTIFICATE, and its decoded content. */
     static final class Block {
@@ -42,28 +56,65 @@ final class PemFile {
     private final Path path;
     private final byte[] bytes;
 
-    private PemFile(Path path, byte[] bytes) {
+    /** Creates the content of a file. Do not modify the array after this call. */
+    public PemFile(Path path, byte[] bytes) {
         this.path = path;
         this.bytes = bytes;
     }
 
-    /**
-     * Reads a file.
-     *
-     * @throws IOException with the path, the reason and what to do
-     */
-    static PemFile read(Path path) throws IOException {
+    /** Reads a file. */
+    public static PemFile read(Path path) throws IOException {
+        byte[] bytes;
         try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IOException(path + " has more than " + MAX_BYTES + " bytes. Use a smaller file");
-            }
-            return new PemFile(path, bytes);
+            bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (NoSuchFileException e) {
             throw new IOException(path + " does not exist. Create it or correct the path", e);
         } catch (AccessDeniedException e) {
             throw new IOException(path + " cannot be read by this user. Correct its permissions or its owner", e);
+        } catch (IOException e) {
+            throw new IOException("Cannot read " + path + ": " + e.getMessage() + ". Correct the path", e);
         }
+        if (bytes.length > MAX_BYTES) {
+            throw new IOException(path + " has more than " + MAX_BYTES + " bytes. Use a smaller file");
+        }
+        return new PemFile(path, bytes);
+    }
+
+    /** Returns all certificates; at least one. */
+    public List<X509Certificate> certificates() throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : blocks()) {
+            if (block.label().equals("CERTIFICATE")) {
+                certificates.add(certificate(block, certificates.size() + 1));
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw problem("it contains no certificate. It must have a block '-----BEGIN CERTIFICATE-----'");
+        }
+        return certificates;
+    }
+
+    private X509Certificate certificate(Block block, int number) throws IOException {
+        try {
+            return (X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(block.content()));
+        } catch (GeneralSecurityException | RuntimeException e) {
+            // The parsers of the JDK throw unchecked exceptions for some damaged input.
+            throw problem(
+                    "certificate " + number + " in it is damaged or not supported (" + e.getMessage()
+                            + "). Create it again",
+                    e);
+        }
+    }
+
+    /** Returns the first private key: PKCS#8, PKCS#1 (RSA) or SEC1 (EC). */
+    public PrivateKey privateKey() throws IOException {
+        return PemKeys.privateKey(this);
+    }
+
+    /** Returns the first public key: X.509, PKCS#1 (RSA), or that of a certificate. */
+    public PublicKey publicKey() throws IOException {
+        return PemKeys.publicKey(this);
     }
 
     boolean sameContent(PemFile other) {
@@ -75,7 +126,8 @@ final class PemFile {
         return bytes.length > 0 && bytes[0] == 0x30;
     }
 
-    byte[] bytes() {
+    /** Returns the whole file. Do not modify the array. */
+    public byte[] bytes() {
         return bytes;
     }
 
@@ -87,16 +139,18 @@ final class PemFile {
     List<Block> blocks() throws IOException {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         List<Block> blocks = new ArrayList<>();
+        Matcher start = LABEL.matcher(text);
         int begin = text.indexOf(BEGIN);
         while (begin >= 0) {
-            int labelAt = begin + BEGIN.length();
-            int labelEnd = text.indexOf(DASHES, labelAt);
-            String label = labelEnd < 0 ? "" : text.substring(labelAt, labelEnd);
-            int end = labelEnd < 0 ? -1 : text.indexOf("-----END " + label + DASHES, labelEnd);
+            if (!start.region(begin + BEGIN.length(), text.length()).lookingAt()) {
+                throw problem("the first line of block " + (blocks.size() + 1) + " is damaged. Write the file again");
+            }
+            String label = start.group(1);
+            int end = text.indexOf("-----END " + label + DASHES, start.end());
             if (end < 0) {
                 throw problem("it ends within a block (" + BEGIN + label + "). Write the file completely");
             }
-            blocks.add(new Block(label, decode(label, text.substring(labelEnd + DASHES.length(), end))));
+            blocks.add(new Block(label, decode(label, text.substring(start.end(), end))));
             begin = text.indexOf(BEGIN, end);
         }
         return blocks;

@@ -36,7 +36,7 @@ record Revocations(List<X509CRL> lists) {
     private static X509CRL decode(PemFile file, byte[] encoded) throws IOException {
         try {
             return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(encoded));
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException | RuntimeException e) {
             throw file.problem("a revocation list in it is damaged. Write the file again", e);
         }
     }

@@ -1,15 +1,12 @@
 package io.jangada.transport.tls;
 
 import io.jangada.transport.x509.KeyedCertificate;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,9 +58,9 @@ public final class TlsCredentials {
     }
 
     static TlsCredentials of(TlsFileContents files) throws IOException {
-        List<X509Certificate> chain = certificates(files.certificates());
-        PrivateKey key = PrivateKeys.read(files.key());
-        if (!PrivateKeys.match(key, chain.get(0).getPublicKey())) {
+        List<X509Certificate> chain = files.certificates().certificates();
+        PrivateKey key = files.key().privateKey();
+        if (!PemKeys.match(key, chain.get(0).getPublicKey())) {
             throw files.key()
                     .problem("it is not the key of the first certificate in " + files.certificates()
                             + ". Use the two files that were created together");
@@ -71,30 +68,12 @@ public final class TlsCredentials {
         PemFile trusted = files.authorities();
         PemFile revoked = files.revocations();
         Revocations revocations = revoked == null ? Revocations.NONE : Revocations.read(revoked);
-        Set<X509Certificate> authorities = trusted == null ? Set.of() : new LinkedHashSet<>(certificates(trusted));
+        Set<X509Certificate> authorities = trusted == null ? Set.of() : new LinkedHashSet<>(trusted.certificates());
         try {
             return new TlsCredentials(chain, key, authorities, revocations);
         } catch (GeneralSecurityException e) {
             throw new IOException("Cannot use TLS with " + files.certificates() + ": " + e.getMessage(), e);
         }
-    }
-
-    private static List<X509Certificate> certificates(PemFile file) throws IOException {
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (PemFile.Block block : file.blocks()) {
-            if (block.label().equals("CERTIFICATE")) {
-                try {
-                    certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
-                            .generateCertificate(new ByteArrayInputStream(block.content())));
-                } catch (GeneralSecurityException e) {
-                    throw file.problem("certificate " + (certificates.size() + 1) + " in it is damaged", e);
-                }
-            }
-        }
-        if (certificates.isEmpty()) {
-            throw file.problem("it contains no certificate. It must have a block '-----BEGIN CERTIFICATE-----'");
-        }
-        return certificates;
     }
 
     /**
@@ -112,7 +91,8 @@ public final class TlsCredentials {
      */
     public static X509ExtendedTrustManager trustOf(Path authorities) throws IOException {
         try {
-            return new AuthorityTrust(new LinkedHashSet<>(certificates(PemFile.read(authorities))), Revocations.NONE);
+            return new AuthorityTrust(
+                    new LinkedHashSet<>(PemFile.read(authorities).certificates()), Revocations.NONE);
         } catch (GeneralSecurityException e) {
             throw new IOException("Cannot use " + authorities + ": " + e.getMessage(), e);
         }

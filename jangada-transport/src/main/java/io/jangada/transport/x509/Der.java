@@ -64,7 +64,7 @@ public final class Der {
     }
 
     /** Returns a bit string of whole bytes. */
-    static byte[] bitString(byte[] value) {
+    public static byte[] bitString(byte[] value) {
         return encode(BIT_STRING, join(new byte[] {0}, value));
     }
 

@@ -145,7 +145,11 @@ class TlsCredentialsTest {
                 .map(Der::integer)
                 .toArray(byte[][]::new));
         PemFile file = PemFile.read(folder.write("rsa.key", pem("RSA PRIVATE KEY", encoded)));
-        assertThat(PrivateKeys.read(file)).isEqualTo(key);
+        assertThat(file.privateKey()).isEqualTo(key);
+
+        byte[] numbers = Der.sequence(Der.integer(key.getModulus()), Der.integer(key.getPublicExponent()));
+        PemFile publicFile = PemFile.read(folder.write("rsa.pub", pem("RSA PUBLIC KEY", numbers)));
+        assertThat(PemKeys.match(key, publicFile.publicKey())).isTrue();
     }
 
     private static PrivateKey keyIn(TlsFiles files) throws IOException {
@@ -158,11 +162,12 @@ class TlsCredentialsTest {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         var pair = generator.generateKeyPair();
         Path file = folder.write("any.key", pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
-        PrivateKey read = PrivateKeys.read(PemFile.read(file));
-        assertThat(PrivateKeys.match(read, pair.getPublic())).isTrue();
-        assertThat(PrivateKeys.match(read, generator.generateKeyPair().getPublic()))
-                .isFalse();
-        assertThat(PrivateKeys.match(read, OWN.certificate().getPublicKey())).isFalse();
+        PrivateKey read = PemFile.read(file).privateKey();
+        Path publicFile =
+                folder.write("any.pub", pem("PUBLIC KEY", pair.getPublic().getEncoded()));
+        assertThat(PemKeys.match(read, PemFile.read(publicFile).publicKey())).isTrue();
+        assertThat(PemKeys.match(read, generator.generateKeyPair().getPublic())).isFalse();
+        assertThat(PemKeys.match(read, OWN.certificate().getPublicKey())).isFalse();
     }
 
     @Test
@@ -173,6 +178,8 @@ class TlsCredentialsTest {
         assertProblem(files, "own.key", key.substring(0, 90), "ends within a block");
         assertProblem(files, "own.key", key.replace("PRIVATE", "ENCRYPTED PRIVATE"), "openssl pkey");
         assertProblem(files, "own.key", "", "no private key");
+        assertProblem(files, "own.key", "-----BEGIN X-----END X-----", "ends within a block");
+        assertProblem(files, "own.key", "-----BEGIN " + "X".repeat(100) + "-----", "first line of block 1");
         assertProblem(files, "own.key", pem("PRIVATE KEY", new byte[] {1, 2, 3}), "damaged");
         folder.write("own.key", key);
         assertProblem(files, "ca.crt", key, "no certificate");

@@ -11,32 +11,55 @@ import java.security.Signature;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.PSSParameterSpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
 
-/** Reads private keys. The JDK reads only PKCS#8, so the older formats are converted to it. */
-final class PrivateKeys {
+/** Decodes keys. The JDK reads only PKCS#8 and X.509, so the older formats are converted to these. */
+final class PemKeys {
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
+    private static final String RSA = "1.2.840.113549.1.1.1";
     private static final byte[] VERSION = Der.integer(BigInteger.ZERO);
 
-    private PrivateKeys() {}
+    private PemKeys() {}
 
     /** Returns the first private key in a file. */
-    static PrivateKey read(PemFile file) throws IOException {
+    static PrivateKey privateKey(PemFile file) throws IOException {
         for (PemFile.Block block : file.blocks()) {
             byte[] encoded =
                     switch (block.label()) {
                         case "PRIVATE KEY" -> block.content();
-                        case "RSA PRIVATE KEY" -> converted("1.2.840.113549.1.1.1", Der.nothing(), block.content());
+                        case "RSA PRIVATE KEY" -> converted(RSA, Der.nothing(), block.content());
                         case "EC PRIVATE KEY" ->
                             converted("1.2.840.10045.2.1", curveOf(file, block.content()), block.content());
                         case "ENCRYPTED PRIVATE KEY" -> throw file.passwordProblem();
                         default -> null; // Such as a certificate in the same file.
                     };
             if (encoded != null) {
-                return decode(file, encoded);
+                return decode(file, "private", factory -> factory.generatePrivate(new PKCS8EncodedKeySpec(encoded)));
             }
         }
         throw file.problem("it contains no private key. It must have a block '-----BEGIN PRIVATE KEY-----'");
+    }
+
+    /** Returns the first public key in a file. It can be that of a certificate. */
+    static PublicKey publicKey(PemFile file) throws IOException {
+        for (PemFile.Block block : file.blocks()) {
+            if (block.label().equals("CERTIFICATE")) {
+                return file.certificates().get(0).getPublicKey();
+            }
+            byte[] encoded =
+                    switch (block.label()) {
+                        case "PUBLIC KEY" -> block.content();
+                        case "RSA PUBLIC KEY" ->
+                            Der.sequence(
+                                    Der.sequence(Der.identifier(RSA), Der.nothing()), Der.bitString(block.content()));
+                        default -> null;
+                    };
+            if (encoded != null) {
+                return decode(file, "public", factory -> factory.generatePublic(new X509EncodedKeySpec(encoded)));
+            }
+        }
+        throw file.problem("it contains no public key. It must have a block '-----BEGIN PUBLIC KEY-----'");
     }
 
     private static byte[] converted(String algorithm, byte[] parameters, byte[] key) {
@@ -57,19 +80,22 @@ final class PrivateKeys {
         throw file.problem("its private key does not name its curve. Convert it: openssl pkey -in FILE -out NEW-FILE");
     }
 
-    private static PrivateKey decode(PemFile file, byte[] encoded) throws IOException {
-        GeneralSecurityException last = null;
+    private interface Decoder<K> {
+        K decode(KeyFactory factory) throws GeneralSecurityException;
+    }
+
+    private static <K> K decode(PemFile file, String kind, Decoder<K> decoder) throws IOException {
+        IOException problem = file.problem(
+                "its " + kind + " key is damaged, or its type is none of " + ALGORITHMS + ". Create it again");
         for (String algorithm : ALGORITHMS) {
             try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            } catch (GeneralSecurityException e) {
-                last = e;
+                return decoder.decode(KeyFactory.getInstance(algorithm));
+            } catch (GeneralSecurityException | RuntimeException e) {
+                // The parsers of the JDK throw unchecked exceptions for some damaged input.
+                problem.addSuppressed(e);
             }
         }
-        throw new IOException(
-                file.problem("its private key is damaged, or its type is none of " + ALGORITHMS)
-                        .getMessage(),
-                last);
+        throw problem;
     }
 
     /** Returns whether both keys belong together. */
@@ -92,8 +118,8 @@ final class PrivateKeys {
             signature.initVerify(publicKey);
             signature.update(sample);
             return signature.verify(signed);
-        } catch (GeneralSecurityException e) {
-            return false; // The keys have different types or sizes.
+        } catch (GeneralSecurityException | RuntimeException e) {
+            return false; // The keys have different types or sizes, or contain invalid numbers.
         }
     }
 }
