@@ -61,7 +61,7 @@ final class JwtTokens implements Tokens {
             var unused = tokens.signature();
         } else if (tokens.parse(tokens.issue(new TokenClaims("", 0), AuthState.EMPTY)) == null) {
             throw new IllegalArgumentException(
-                    "the keys in pub-key and priv-key do not belong together. Use two files that were created together");
+                    "the keys in pub-key and priv-key do not belong together. Use the files of one key pair");
         }
         return tokens;
     }
