@@ -2,6 +2,7 @@ package io.jangada.server.config;
 
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
+import java.math.BigDecimal;
 import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -206,7 +207,8 @@ public final class ConfigReader {
                         text(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL),
                         GoDuration::parse),
                 given(Setting.CORS) ? parse(Setting.CORS, text(Setting.CORS), WebOrigins::parse) : WebOrigins.NONE,
-                number(Setting.QUOTA_BACKEND_BYTES, 0, 1L << 50));
+                // In etcd, -1 disables the quota.
+                Math.max(0, number(Setting.QUOTA_BACKEND_BYTES, -1, 1L << 50)));
     }
 
     private boolean given(Setting setting) {
@@ -222,8 +224,8 @@ public final class ConfigReader {
         String text = text(setting);
         long value;
         try {
-            value = Long.parseLong(text);
-        } catch (NumberFormatException e) {
+            value = wholeNumber(text);
+        } catch (NumberFormatException | ArithmeticException e) {
             throw invalid(setting, "it must be a whole number from " + least + " to " + most);
         }
         if (value < least || value > most) {
@@ -232,10 +234,24 @@ public final class ConfigReader {
         return value;
     }
 
+    /**
+     * Also accepts the forms that YAML and templates produce: 10_000, 10000.0 and 1e+04. Rejects 10.000, whose point
+     * may separate thousands.
+     */
+    private static long wholeNumber(String text) {
+        if (text.matches("\\d{1,19}(\\.0|(\\.\\d{1,19})?[eE]\\+?\\d{1,2})")) {
+            return new BigDecimal(text).longValueExact();
+        }
+        return Long.parseLong(text.replaceAll("(?<=\\d)_(?=\\d)", ""));
+    }
+
     private List<HttpUrl> urls(Setting setting) {
         List<HttpUrl> urls = new ArrayList<>();
         for (String part : parts(text(setting))) {
             urls.add(parse(setting, part, HttpUrl::parse));
+        }
+        if (urls.isEmpty()) {
+            throw invalid(setting, "it must contain a URL");
         }
         return List.copyOf(urls);
     }

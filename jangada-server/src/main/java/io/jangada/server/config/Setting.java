@@ -176,6 +176,16 @@ public enum Setting {
         return valueLabel.equals("true|false");
     }
 
+    /** Returns whether the value consists of items that are separated by commas. */
+    boolean isList() {
+        return mayBeEmpty() || this == AUTH_TOKEN || valueLabel.contains("URL");
+    }
+
+    /** Returns whether a list without items means the default. */
+    boolean mayBeEmpty() {
+        return this == CORS || this == JOIN || this == CIPHER_SUITES;
+    }
+
     public String description() {
         return description;
     }

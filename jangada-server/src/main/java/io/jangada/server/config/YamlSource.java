@@ -1,10 +1,6 @@
 package io.jangada.server.config;
 
 import java.nio.file.Path;
-import java.util.EnumSet;
-import java.util.Set;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
 
 /**
  * Reads settings from a YAML file: one flat mapping from keys to strings, numbers, or lists of strings, which are
@@ -19,31 +15,25 @@ final class YamlSource {
 
     Settings read() {
         Settings settings = new Settings();
-        Set<Setting> seen = EnumSet.noneOf(Setting.class);
-        for (NodeTuple tuple : file.entries()) {
-            Setting setting = setting(tuple.getKeyNode());
-            if (!seen.add(setting)) {
-                throw new ConfigException(file.place(tuple.getKeyNode()) + ": '" + setting.key() + "' is set twice");
+        for (YamlEntry entry : file.entries()) {
+            Setting setting = setting(entry);
+            if (entry.isEmpty()) {
+                throw new ConfigException(entry.place() + ": '" + setting.key() + "' has no value. Set one ("
+                        + setting.description() + "), or remove the line");
             }
-            settings.put(setting, value(setting, tuple.getValueNode()), file.place(tuple.getKeyNode()));
+            entry.valueOf(setting).ifPresent(value -> settings.put(setting, value, entry.place()));
         }
         return settings;
     }
 
-    private Setting setting(Node node) {
-        String key = YamlFile.key(node);
+    private static Setting setting(YamlEntry entry) {
+        String key = entry.key();
         return Setting.ofKey(key).orElseThrow(() -> {
             String hint = NearestName.of(key, Setting.keys())
                     .map(name -> "; did you mean '" + name + "'?")
                     .orElse("");
-            return new ConfigException(file.place(node) + ": unknown key '" + key + "'" + OddCharacter.hint(key) + hint
+            return new ConfigException(entry.place() + ": unknown key '" + key + "'" + OddCharacter.hint(key) + hint
                     + " Known keys: " + String.join(", ", Setting.keys()));
         });
-    }
-
-    private String value(Setting setting, Node node) {
-        return file.value(setting.key(), node)
-                .orElseThrow(() -> new ConfigException(file.place(node) + ": '" + setting.key()
-                        + "' has no value. Set one (" + setting.description() + "), or remove the line"));
     }
 }

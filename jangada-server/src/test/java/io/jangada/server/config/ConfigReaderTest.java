@@ -274,7 +274,7 @@ class ConfigReaderTest {
             name: [n1                | not valid YAML
             - name                   | the file must be a mapping of settings
             name:                    | 'name' has no value
-            name: {a: b}             | 'name' has no value
+            name: {a: b}             | 'name' is a mapping
             """)
     void anInvalidFileIsRejectedWithTheLine(String content, String reason) throws IOException {
         Path file = file(content + "\n");

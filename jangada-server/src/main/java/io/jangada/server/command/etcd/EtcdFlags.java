@@ -56,15 +56,15 @@ final class EtcdFlags {
     /**
      * Flags that request a feature which this server does not have.
      *
-     * @param harmless a pattern for values that do not request it, in addition to {@code false}
+     * @param harmless a pattern for values that do not request it, in addition to {@code false} for a switch
      */
     private record Missing(Set<String> names, String harmless, String reason) {}
 
     private static final List<Missing> MISSING = List.of(
             new Missing(
-                    words("client-cert-allowed-hostname"),
+                    words("client-cert-allowed-cn client-cert-allowed-hostname"),
                     "",
-                    "this server does not check the host names in client certificates. Remove it"),
+                    "this server does not check the names in client certificates. Remove it"),
             new Missing(
                     words("peer-cert-allowed-cn peer-cert-allowed-hostname"),
                     "",
@@ -75,7 +75,7 @@ final class EtcdFlags {
                     "members use the same certificate as client and server. Remove it and use --peer-cert-file"),
             new Missing(
                     words("enable-v2 experimental-enable-v2v3"),
-                    "",
+                    "false",
                     "this server does not have the v2 API of etcd. Remove it and use clients for the v3 API"),
             new Missing(
                     words("discovery discovery-endpoints discovery-srv discovery-token"),
@@ -129,7 +129,7 @@ final class EtcdFlags {
 
     /** Returns why the value cannot be used and what to do, or empty if the flag has no effect. */
     static Optional<String> missingFeature(String name, String value) {
-        if (value.matches("0|[fF]|false|False|FALSE")) {
+        if (isSwitch(name) && value.matches("0|[fF]|false|False|FALSE")) {
             return Optional.empty();
         }
         return MISSING.stream()

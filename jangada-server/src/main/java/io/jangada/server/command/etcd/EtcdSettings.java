@@ -2,22 +2,25 @@ package io.jangada.server.command.etcd;
 
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.NearestName;
+import io.jangada.server.config.OddCharacter;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
+import io.jangada.server.config.YamlEntry;
 import io.jangada.server.config.YamlFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
 
 /** Converts the flags, environment variables and configuration files of etcd to settings of this server. */
 final class EtcdSettings {
@@ -94,25 +97,48 @@ final class EtcdSettings {
     }
 
     private void addFile(Path path) {
-        YamlFile file = new YamlFile(path, "--" + CONFIG_FILE);
-        for (NodeTuple entry : file.entries()) {
-            String key = YamlFile.key(entry.getKeyNode());
-            String section = SECTIONS.get(key);
-            if (section != null && entry.getValueNode() instanceof MappingNode mapping) {
-                mapping.getValue().forEach(inner -> addEntry(file, section, inner));
+        Map<String, YamlEntry> seen = new HashMap<>();
+        for (YamlEntry entry : new YamlFile(path, "--" + CONFIG_FILE).entries()) {
+            String prefix = SECTIONS.get(entry.key());
+            if (prefix == null) {
+                addEntry(entry.key(), entry, seen);
             } else {
-                addEntry(file, "", entry);
+                entry.section().forEach(inner -> addEntry(flagOf(prefix, inner.key()), inner, seen));
             }
         }
     }
 
-    private void addEntry(YamlFile file, String prefix, NodeTuple entry) {
-        Node node = entry.getKeyNode();
-        String name = prefix + YamlFile.key(node);
-        if (Setting.ofKey(name).isEmpty() && !EtcdFlags.names().contains(name)) {
-            throw new ConfigException(file.place(node) + ": unknown key '" + name + "'");
+    /** Returns the flag for a key of a section. */
+    private static String flagOf(String prefix, String key) {
+        return key.startsWith("allowed-") ? (prefix.isEmpty() ? "client-" : prefix) + "cert-" + key : prefix + key;
+    }
+
+    private void addEntry(String name, YamlEntry entry, Map<String, YamlEntry> seen) {
+        String currentName = EtcdFlags.currentName(name);
+        Optional<Setting> setting = Setting.ofKey(currentName);
+        if (setting.isEmpty() && !EtcdFlags.names().contains(name)) {
+            throw unknownKey(name, entry);
         }
-        file.value(name, entry.getValueNode()).ifPresent(value -> add(name, value, file.place(node)));
+        Optional<String> value = setting.isPresent()
+                ? entry.valueOf(setting.get())
+                : EtcdFlags.isSwitch(name) ? entry.switchValue() : entry.text();
+        if (value.isPresent()) {
+            YamlEntry first = seen.putIfAbsent(currentName, entry);
+            if (first != null && !first.text().equals(entry.text())) {
+                throw YamlFile.setTwice(currentName, first, entry);
+            }
+            add(name, value.get(), entry.place());
+        }
+    }
+
+    private static ConfigException unknownKey(String name, YamlEntry entry) {
+        Set<String> known = new TreeSet<>(EtcdFlags.names());
+        known.addAll(Setting.keys());
+        known.addAll(SECTIONS.keySet());
+        return new ConfigException(entry.place() + ": unknown key '" + name + "'" + OddCharacter.hint(name)
+                + NearestName.of(name, known)
+                        .map(near -> "; did you mean '" + near + "'?")
+                        .orElse(""));
     }
 
     /** Adds a value. An empty value means the default, as in etcd. */
