@@ -5,6 +5,7 @@ import io.jangada.kv.engine.Engine;
 import io.jangada.kv.mvcc.ApplyBatch;
 import io.jangada.kv.mvcc.DiskPressure;
 import io.jangada.kv.mvcc.View;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -20,6 +21,11 @@ final class Generations {
     private final StoreFormat format = new StoreFormat();
     private volatile Generation current;
     private CompletableFuture<Void> replacedEnginesClosed = CompletableFuture.completedFuture(null);
+
+    /** Creates the engine that replaces an old one. */
+    interface Replacement {
+        Engine of(Engine old) throws IOException;
+    }
 
     Generations(Engine engine, Executor background, DiskPressure diskPressure) {
         this.background = background;

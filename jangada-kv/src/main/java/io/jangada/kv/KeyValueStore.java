@@ -34,10 +34,12 @@ import io.jangada.kv.watch.Watches;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     private final Runnable stopExecutor;
     private final DiskPressure diskPressure = new DiskPressure();
     private final Generations generations;
+    private final DeferredResponses responses;
     private final LeaseTimes leases;
     private final Watches watches;
     private final StateMarks marks = new StateMarks();
@@ -76,6 +79,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     private KeyValueStore(Engine engine, StoreThreads threads, LongSupplier nanoClock) {
         this.stopExecutor = threads.stop();
         this.generations = new Generations(engine, threads.compaction(), diskPressure);
+        this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
         this.watches = new Watches(generations::tryAcquire, threads.watches());
         tables.reset(engine);
@@ -175,18 +179,9 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
             throw new IllegalStateException(
                     "entry " + index + " was applied before: the last applied entry is " + before);
         }
-        KvRequest request;
-        try {
-            request = KvCommands.decode(command);
-        } catch (IllegalArgumentException e) {
-            failed = true;
-            throw new IllegalStateException(
-                    "entry " + index + " of term " + term + " is not a command of the key-value store: "
-                            + e.getMessage(),
-                    e);
-        }
         failed = true;
-        KvResponse response = openBatch().apply(index, term, request);
+        KvRequest request = KvCommands.decodeEntry(index, term, command);
+        KvResponse response = responses.apply(openBatch(), index, term, request);
         marks.applied(index, response.revision(), request);
         failed = false;
         return response;
@@ -262,8 +257,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     @Override
     public synchronized void restore(long index, long term, InputStream state) throws IOException {
-        LogPosition last = new LogPosition(index, term);
-        replace(last, old -> old.replaceBy(fresh -> SnapshotReader.read(state, index, term, fresh)));
+        replace(index, term, old -> old.replaceBy(fresh -> SnapshotReader.read(state, index, term, fresh)));
     }
 
     /**
@@ -272,16 +266,10 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     @Override
     public synchronized void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
-        LogPosition last = new LogPosition(index, term);
-        replace(last, old -> old.replaceBy(files, fresh -> Meta.setApplied(fresh, index, term)));
+        replace(index, term, old -> old.replaceBy(files, fresh -> Meta.setApplied(fresh, index, term)));
     }
 
-    /** Creates the engine that replaces an old one. */
-    private interface Replacement {
-        Engine of(Engine old) throws IOException;
-    }
-
-    private void replace(LogPosition last, Replacement replacement) throws IOException {
+    private void replace(long index, long term, Generations.Replacement replacement) throws IOException {
         if (closed || !restoreFailed) { // A node undoes a rejected backup with another restore.
             requireBetweenRuns();
         }
@@ -291,7 +279,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         Engine fresh = replacement.of(old.engine());
         tables.reset(fresh);
         generations.replace(fresh);
-        applied = last;
+        applied = new LogPosition(index, term);
         failed = restoreFailed = false;
         stateReplaced();
     }
@@ -305,10 +293,9 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     }
 
     private void dropBatch() {
-        ApplyBatch commands = batch;
-        batch = null;
-        if (commands != null) {
-            commands.close();
+        if (batch != null) {
+            batch.close();
+            batch = null;
         }
     }
 
@@ -347,7 +334,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         return readOnlyTxn(request, unused -> {});
     }
 
-    /** Executes a transaction like {@link #readOnlyTxn(TxnRequest)} and reports the size like {@code range}. */
+    /** Executes a transaction like {@link #readOnlyTxn(TxnRequest)} and reports sizes like {@code range}. */
     public KvResponse.Txn readOnlyTxn(TxnRequest request, LongConsumer sizeListener) {
         if (!TxnRequests.isReadOnly(request)) {
             throw new IllegalArgumentException("this transaction may write, so it must be proposed");
@@ -403,6 +390,11 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         return generations.current().compaction().reclaimSpace();
     }
 
+    /** Returns the means to apply commands in bounded memory, whatever the size of their responses. */
+    public DeferredResponses responses() {
+        return responses;
+    }
+
     /** Returns the remaining times of the leases. */
     public LeaseTimes leases() {
         return leases;
@@ -410,8 +402,15 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
 
     /** Returns the keys that are attached to a lease, in order. Thread-safe. */
     public List<Bytes> keysOfLease(long id) {
+        List<Bytes> keys = new ArrayList<>();
+        forEachKeyOfLease(id, keys::add);
+        return keys;
+    }
+
+    /** Runs an action for each key that is attached to a lease, in order. Thread-safe. */
+    public void forEachKeyOfLease(long id, Consumer<Bytes> action) {
         try (View view = generations.acquire()) {
-            return LeaseTable.keys(view, id);
+            LeaseTable.forEachKey(view, id, action);
         }
     }
 

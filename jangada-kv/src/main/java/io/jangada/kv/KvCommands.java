@@ -95,6 +95,18 @@ public final class KvCommands {
         return request;
     }
 
+    /** Decodes a committed command. A failure means a bug or a newer program version. */
+    static KvRequest decodeEntry(long index, long term, byte[] command) {
+        try {
+            return decode(command);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalStateException(
+                    "entry " + index + " of term " + term + " is not a command of the key-value store: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
     private static void request(CommandWriter out, KvRequest request, int depth) {
         if (depth > MAX_DEPTH) {
             throw new IllegalArgumentException("transactions are nested more than " + MAX_DEPTH + " levels deep");

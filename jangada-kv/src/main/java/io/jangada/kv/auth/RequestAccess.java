@@ -18,6 +18,8 @@ import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /** Decides which requests a user may send. docs/authentication.md has the table. */
@@ -31,6 +33,15 @@ public final class RequestAccess {
      * @throws KvException if the user may not send it, or if it has no user although authentication is enabled
      */
     public static KvRequest admit(AuthState state, KvRequest request, LongFunction<List<Bytes>> leaseKeys) {
+        return admit(state, request, (lease, action) -> leaseKeys.apply(lease).forEach(action));
+    }
+
+    /**
+     * Checks a request from the log like the other method, without a list of the keys of a lease.
+     *
+     * @param leaseKeys runs an action for each key that is attached to a lease
+     */
+    public static KvRequest admit(AuthState state, KvRequest request, BiConsumer<Long, Consumer<Bytes>> leaseKeys) {
         if (!state.isEnabled()) {
             return request.content();
         }
@@ -70,6 +81,10 @@ public final class RequestAccess {
      * @throws KvException with {@link KvError#PERMISSION_DENIED}
      */
     public static void check(Access access, KvRequest request, LongFunction<List<Bytes>> leaseKeys) {
+        check(access, request, (lease, action) -> leaseKeys.apply(lease).forEach(action));
+    }
+
+    private static void check(Access access, KvRequest request, BiConsumer<Long, Consumer<Bytes>> leaseKeys) {
         if (access.isRoot()) {
             return;
         }
@@ -79,7 +94,7 @@ public final class RequestAccess {
             Access.require(access.mayWrite(put.key(), Bytes.EMPTY));
             Access.require(!put.prevKv() || access.mayRead(put.key(), Bytes.EMPTY));
             if (put.lease() != 0) {
-                checkLease(access, leaseKeys.apply(put.lease()));
+                checkLease(access, put.lease(), leaseKeys);
             }
         } else if (request instanceof DeleteRangeRequest delete) {
             Access.require(access.mayWrite(delete.key(), delete.rangeEnd()));
@@ -91,17 +106,15 @@ public final class RequestAccess {
             txn.success().forEach(step -> check(access, step, leaseKeys));
             txn.failure().forEach(step -> check(access, step, leaseKeys));
         } else if (request instanceof LeaseRevokeRequest revoke) {
-            checkLease(access, leaseKeys.apply(revoke.id()));
+            checkLease(access, revoke.id(), leaseKeys);
         } else {
             Access.require(!isForRoot(request));
         }
     }
 
     /** The end of a lease deletes its keys. */
-    private static void checkLease(Access access, List<Bytes> keys) {
-        for (Bytes key : keys) {
-            Access.require(access.mayWrite(key, Bytes.EMPTY));
-        }
+    private static void checkLease(Access access, long lease, BiConsumer<Long, Consumer<Bytes>> leaseKeys) {
+        leaseKeys.accept(lease, key -> Access.require(access.mayWrite(key, Bytes.EMPTY)));
     }
 
     private static boolean isForRoot(KvRequest request) {

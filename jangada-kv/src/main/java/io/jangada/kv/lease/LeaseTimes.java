@@ -99,6 +99,12 @@ public final class LeaseTimes {
             enqueue(fresh);
         } else {
             known.renew(lease, now);
+            if (known.end < known.queuedUntil) {
+                // The ID was revoked and granted again with a shorter time.
+                queue.remove(known);
+                known.queuedUntil = known.end;
+                enqueue(known);
+            }
         }
     }
 

@@ -23,7 +23,10 @@ import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Commands that are applied but not yet written to the engine. Each command sees the changes of those before it;
@@ -32,7 +35,7 @@ import java.util.List;
 public final class ApplyBatch implements AutoCloseable {
     private final View state;
     private final Overlay overlay;
-    private final List<Lease> leases = new ArrayList<>();
+    private final Map<Long, Lease> leases = new LinkedHashMap<>();
     private Meta meta;
     private AuthState auth;
     private boolean alarmsChanged;
@@ -50,9 +53,9 @@ public final class ApplyBatch implements AutoCloseable {
         return meta;
     }
 
-    /** Returns the leases that were granted, renewed or revoked, in order. A revoked one has no entry (index 0). */
-    public List<Lease> leases() {
-        return leases;
+    /** Returns the last state of each lease that was changed. A revoked one has no entry (index 0). */
+    public Collection<Lease> leases() {
+        return leases.values();
     }
 
     /** Returns the alarms after the commands so far. */
@@ -65,17 +68,23 @@ public final class ApplyBatch implements AutoCloseable {
         return auth;
     }
 
-    /** Executes one command. A rejected command changes only the applied index. */
+    /** Executes one command and returns the outline of its response. A rejected one changes only the applied index. */
     public KvResponse apply(long index, long term, KvRequest request) {
         KvResponse response;
         try {
-            KvRequest admitted = RequestAccess.admit(auth, request, lease -> LeaseTable.keys(overlay, lease));
+            KvRequest admitted = RequestAccess.admit(
+                    auth, request, (lease, action) -> LeaseTable.forEachKey(overlay, lease, action));
             response = execute(index, admitted);
         } catch (KvException e) {
             response = new KvResponse.Refused(meta.revision(), e.error());
         }
         meta = meta.applied(index, term);
         return response;
+    }
+
+    /** Returns the complete response to the last command. */
+    public KvResponse complete(KvRequest request, KvResponse outline) {
+        return new ResponseData(overlay, meta.revision(), 0, unused -> {}).addTo(outline, request);
     }
 
     private KvResponse execute(long index, KvRequest request) {
@@ -101,11 +110,11 @@ public final class ApplyBatch implements AutoCloseable {
         }
         if (request instanceof RangeRequest range) {
             KvException.throwIf(RangeRead.check(range, meta));
-            return RangeRead.read(overlay, meta.revision(), range);
+            return RangeRead.outline(meta.revision());
         }
         if (request instanceof LeaseGrantRequest grant) {
             Lease lease = LeaseTable.grant(overlay, grant, index);
-            leases.add(lease);
+            leases.put(lease.id(), lease);
             return new KvResponse.LeaseGrant(meta.revision(), lease.id(), lease.ttlSeconds());
         }
         if (request instanceof LeaseRenewRequest renew) {
@@ -136,7 +145,7 @@ public final class ApplyBatch implements AutoCloseable {
         KvException.throwIf(transaction.check(overlay, meta));
         Changes changes = new Changes(overlay, meta.revision());
         try {
-            KvResponse response = transaction.carryOut(overlay, changes);
+            KvResponse response = transaction.carryOut(changes);
             advance(changes);
             return response;
         } catch (KvException e) {
@@ -154,7 +163,7 @@ public final class ApplyBatch implements AutoCloseable {
             if (lease != null) {
                 Lease renewed = new Lease(id, lease.ttlSeconds(), index);
                 LeaseTable.put(overlay, renewed);
-                leases.add(renewed);
+                leases.put(id, renewed);
             }
             ttl.add(lease == null ? 0 : lease.ttlSeconds());
         }
@@ -172,7 +181,7 @@ public final class ApplyBatch implements AutoCloseable {
         Changes changes = new Changes(overlay, meta.revision());
         changes.deleteKeysOf(request.id());
         LeaseTable.remove(overlay, request.id());
-        leases.add(new Lease(request.id(), 0, 0));
+        leases.put(request.id(), new Lease(request.id(), 0, 0));
         advance(changes);
         return new KvResponse.LeaseRevoke(meta.revision(), true);
     }

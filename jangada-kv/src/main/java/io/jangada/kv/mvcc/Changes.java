@@ -7,10 +7,12 @@ import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.PutRequest;
-import java.util.ArrayList;
 import java.util.List;
 
-/** The changes of one request. They share one new revision and are numbered in order. */
+/**
+ * The changes of one request. They share one new revision and are numbered in order. The responses are outlines (see
+ * {@link ResponseData}).
+ */
 final class Changes {
     private final Overlay overlay;
     private final long before;
@@ -49,27 +51,20 @@ final class Changes {
         overlay.put(recordKey, Version.encode(new KeyValue(request.key(), create, revision, version, value, lease)));
         LeaseTable.move(overlay, request.key(), old == null ? 0 : Version.lease(old), lease);
         record(new Event(false, old != null, request.key()));
-        KeyValue previous = old != null && request.prevKv() ? Version.decode(request.key(), old) : null;
-        return new KvResponse.Put(revision, previous);
+        return new KvResponse.Put(revision, null);
     }
 
     KvResponse.DeleteRange delete(DeleteRangeRequest request) {
-        List<KeyValue> previous = new ArrayList<>();
         long deleted = 0;
         KeyRange range = KeyRange.of(request.key(), request.rangeEnd());
         // The iteration sees the keys that existed when it started. Deleting them meanwhile does not affect it.
         try (Versions versions = Versions.current(overlay, range)) {
             while (versions.next()) {
-                Bytes key = versions.key();
-                byte[] old = versions.version();
-                delete(key, old);
+                delete(versions.key(), versions.version());
                 deleted++;
-                if (request.prevKv()) {
-                    previous.add(Version.decode(key, old));
-                }
             }
         }
-        return new KvResponse.DeleteRange(revision(), deleted, previous);
+        return new KvResponse.DeleteRange(revision(), deleted, List.of());
     }
 
     /** Deletes all keys that are attached to the lease, in order. */

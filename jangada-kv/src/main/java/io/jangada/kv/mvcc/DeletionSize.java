@@ -2,12 +2,12 @@ package io.jangada.kv.mvcc;
 
 import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.Snapshot;
-import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.TxnRequest;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Estimates how much a deletion writes. A deleted version is moved to the history, where it stays until a compaction.
@@ -53,14 +53,14 @@ public final class DeletionSize {
     }
 
     private static long ofKeys(long lease, Engine engine) {
-        long bytes = 0;
+        LongAdder bytes = new LongAdder();
         try (Snapshot state = engine.snapshot()) {
-            for (Bytes key : LeaseTable.keys(state, lease)) {
+            LeaseTable.forEachKey(state, lease, key -> {
                 byte[] version = state.get(RecordKeys.current(key));
-                bytes += key.length() + (version == null ? 0 : version.length);
-            }
+                bytes.add((long) key.length() + (version == null ? 0 : version.length));
+            });
         }
-        return bytes;
+        return bytes.sum();
     }
 
     private static long of(List<KvRequest> branch, Engine engine) {

@@ -3,6 +3,8 @@ package io.jangada.kv.mvcc;
 import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.KvError;
+import io.jangada.kv.model.KvException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,6 +79,19 @@ final class HistoryLayout {
     /** Returns the record key of the version that the change {@code (revision, sub)} replaced. */
     byte[] recordKey(Bytes key, long revision, int sub) {
         return inPeriod(periodOf(revision), RecordKeys.history(key, revision, sub));
+    }
+
+    /**
+     * Returns the version that the change {@code (revision, sub)} replaced.
+     *
+     * @throws KvException with {@link KvError#COMPACTED} if the keyspace does not have it
+     */
+    static byte[] replacedBy(Keyspace keyspace, Bytes key, long revision, int sub) {
+        byte[] version = keyspace.get(of(keyspace).recordKey(key, revision, sub));
+        if (version == null) {
+            throw new KvException(KvError.COMPACTED);
+        }
+        return version;
     }
 
     /** Returns a record key after all versions that were replaced up to this revision. */

@@ -45,15 +45,8 @@ public final class LeaseTable {
         return leases;
     }
 
-    /** Returns the keys that are attached to this lease, in order. */
-    public static List<Bytes> keys(Keyspace keyspace, long id) {
-        List<Bytes> keys = new ArrayList<>();
-        forEachKey(keyspace, id, keys::add);
-        return keys;
-    }
-
     /** Runs the action for each key that is attached to this lease, in order. The action may change the keyspace. */
-    static void forEachKey(Keyspace keyspace, long id, Consumer<Bytes> action) {
+    public static void forEachKey(Keyspace keyspace, long id, Consumer<Bytes> action) {
         byte[] from = RecordKeys.leasedKey(id, Bytes.EMPTY);
         byte[] to = id == -1 ? RecordKeys.leasedKeyEnd() : RecordKeys.leasedKey(id + 1, Bytes.EMPTY);
         try (Cursor cursor = keyspace.scan(from, to)) {

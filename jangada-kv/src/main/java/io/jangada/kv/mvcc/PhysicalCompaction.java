@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,13 @@ public final class PhysicalCompaction {
     private final SpaceReclaim reclaim;
     private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
     private final List<CompletableFuture<Boolean>> reclaimRequests = new ArrayList<>();
+    /** The number of open holds for each compact revision. */
+    private final NavigableMap<Long, Integer> holds = new TreeMap<>();
+
+    private long compactRevision;
+    /** The compact revision, or that of the oldest hold. */
     private long target;
+
     private long done;
     private boolean scheduled;
     private boolean running;
@@ -53,12 +60,31 @@ public final class PhysicalCompaction {
     /** Schedules the removal of all changes before this revision, which is the compact revision of the current view. */
     public void removeBefore(long revision) {
         synchronized (this) {
-            target = Math.max(target, revision);
+            compactRevision = Math.max(compactRevision, revision);
+            target = holds.isEmpty() ? compactRevision : holds.firstKey();
             if (done >= target) {
                 return;
             }
         }
         schedule();
+    }
+
+    /** Keeps the data that later compactions release, until the returned action runs for the first time. */
+    public synchronized Runnable hold() {
+        long revision = compactRevision;
+        holds.merge(revision, 1, Integer::sum);
+        AtomicBoolean released = new AtomicBoolean();
+        return () -> {
+            if (!released.getAndSet(true) && release(revision)) {
+                removeBefore(revision);
+            }
+        };
+    }
+
+    /** Removes a hold and returns whether it may have delayed a removal. */
+    private synchronized boolean release(long revision) {
+        holds.computeIfPresent(revision, (unused, count) -> count == 1 ? null : count - 1);
+        return revision < compactRevision;
     }
 
     /**

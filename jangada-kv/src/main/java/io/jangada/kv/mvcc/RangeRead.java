@@ -56,16 +56,14 @@ public final class RangeRead {
      */
     public static KvResponse.Range read(View view, RangeRequest request, LongConsumer sizeListener) {
         requireReadable(view, request);
-        return read(view, view.meta().revision(), request, sizeListener);
+        long revision = view.meta().revision();
+        try (Versions versions = versions(view, revision, request)) {
+            return read(versions, revision, request, sizeListener);
+        }
     }
 
     static void requireReadable(View view, RangeRequest request) {
         KvException.throwIf(check(request, view.meta()));
-    }
-
-    /** Executes a read without reporting the size of the response. */
-    static KvResponse.Range read(Keyspace keyspace, long currentRevision, RangeRequest request) {
-        return read(keyspace, currentRevision, request, unused -> {});
     }
 
     /**
@@ -76,16 +74,17 @@ public final class RangeRead {
      *     negative size if the pair is removed again; an exception that it throws ends the read
      */
     static KvResponse.Range read(
-            Keyspace keyspace, long currentRevision, RangeRequest request, LongConsumer sizeListener) {
-        try (Versions versions = versions(keyspace, currentRevision, request)) {
-            RangeRead read = new RangeRead(request, sizeListener);
-            if (request.countOnly()) {
-                return new KvResponse.Range(currentRevision, List.of(), false, count(versions));
-            }
-            return read.order == null
-                    ? read.inKeyOrder(versions, currentRevision)
-                    : read.sorted(versions, currentRevision);
+            Versions versions, long currentRevision, RangeRequest request, LongConsumer sizeListener) {
+        RangeRead read = new RangeRead(request, sizeListener);
+        if (request.countOnly()) {
+            return new KvResponse.Range(currentRevision, List.of(), false, count(versions));
         }
+        return read.order == null ? read.inKeyOrder(versions, currentRevision) : read.sorted(versions, currentRevision);
+    }
+
+    /** Returns the response to a range before {@link ResponseData} has read it. */
+    static KvResponse.Range outline(long currentRevision) {
+        return new KvResponse.Range(currentRevision, List.of(), false, 0);
     }
 
     /** Opens the versions of all keys in the range. */
@@ -157,7 +156,7 @@ public final class RangeRead {
         return kv;
     }
 
-    private static long bytes(KeyValue kv) {
+    static long bytes(KeyValue kv) {
         return (long) kv.key().length() + kv.value().length();
     }
 

@@ -159,6 +159,10 @@ final class RecordKeys {
         return getLong(recordKey, recordKey.length - POSITION_BYTES);
     }
 
+    static int subOfHistory(byte[] recordKey) {
+        return getInt(recordKey, recordKey.length - Integer.BYTES);
+    }
+
     static byte[] event(long revision, int sub) {
         byte[] out = new byte[1 + POSITION_BYTES];
         out[0] = EVENT;

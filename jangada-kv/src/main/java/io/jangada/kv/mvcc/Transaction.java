@@ -11,6 +11,7 @@ import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,7 @@ public final class Transaction {
     }
 
     /**
-     * Executes a transaction that only reads; {@code sizeListener} is the same as in {@link RangeRead#read}.
+     * Executes a transaction that only reads; {@code sizeListener} is the same as in {@link ResponseData}.
      *
      * @throws KvException if a read needs a revision that cannot be read
      */
@@ -80,48 +81,37 @@ public final class Transaction {
         Transaction transaction = choose(view, request);
         KvException.throwIf(transaction.check(view, view.meta()));
         long revision = view.meta().revision();
-        return new KvResponse.Txn(revision, transaction.succeeded, transaction.answers(view, revision, sizeListener));
+        List<KvResponse> outlines = transaction.outlines(range -> RangeRead.outline(revision));
+        return (KvResponse.Txn) new ResponseData(view, revision, 0, sizeListener)
+                .addTo(new KvResponse.Txn(revision, transaction.succeeded, outlines), request);
     }
 
-    private List<KvResponse> answers(Keyspace keyspace, long revision, LongConsumer sizeListener) {
+    /**
+     * Executes a checked transaction and returns the outline of its response. If this throws {@link KvException}, the
+     * caller must revert the changes.
+     */
+    KvResponse.Txn carryOut(Changes changes) {
+        List<KvResponse> outlines = outlines(request -> {
+            if (request instanceof PutRequest put) {
+                return changes.put(put);
+            }
+            return request instanceof DeleteRangeRequest delete
+                    ? changes.delete(delete)
+                    : RangeRead.outline(changes.revision());
+        });
+        return new KvResponse.Txn(changes.revision(), succeeded, outlines);
+    }
+
+    private List<KvResponse> outlines(Function<KvRequest, KvResponse> execute) {
         List<KvResponse> responses = new ArrayList<>(steps.size());
         for (Step step : steps) {
-            if (step.nested() != null) {
-                responses.add(nestedAnswer(step.nested(), step.nested().answers(keyspace, revision, sizeListener)));
-            } else if (step.request() instanceof RangeRequest range) {
-                responses.add(RangeRead.read(keyspace, revision, range, sizeListener));
-            } else {
-                throw new IllegalArgumentException(
-                        "this transaction writes, so it must be proposed: " + step.request());
-            }
+            Transaction nested = step.nested();
+            // In etcd, the header of a nested response is empty, so the revision is 0.
+            responses.add(
+                    nested == null
+                            ? execute.apply(step.request())
+                            : new KvResponse.Txn(0, nested.succeeded, nested.outlines(execute)));
         }
         return responses;
-    }
-
-    /** Executes a checked transaction. If this throws {@link KvException}, the caller must revert the changes. */
-    KvResponse.Txn carryOut(Overlay overlay, Changes changes) {
-        List<KvResponse> responses = results(overlay, changes);
-        return new KvResponse.Txn(changes.revision(), succeeded, responses);
-    }
-
-    private List<KvResponse> results(Overlay overlay, Changes changes) {
-        List<KvResponse> responses = new ArrayList<>(steps.size());
-        for (Step step : steps) {
-            if (step.nested() != null) {
-                responses.add(nestedAnswer(step.nested(), step.nested().results(overlay, changes)));
-            } else if (step.request() instanceof PutRequest put) {
-                responses.add(changes.put(put));
-            } else if (step.request() instanceof DeleteRangeRequest delete) {
-                responses.add(changes.delete(delete));
-            } else if (step.request() instanceof RangeRequest range) {
-                responses.add(RangeRead.read(overlay, changes.revision(), range));
-            }
-        }
-        return responses;
-    }
-
-    /** In etcd, the header of a nested response is empty, so the revision is 0. */
-    private static KvResponse nestedAnswer(Transaction nested, List<KvResponse> responses) {
-        return new KvResponse.Txn(0, nested.succeeded, responses);
     }
 }

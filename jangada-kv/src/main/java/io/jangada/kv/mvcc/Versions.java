@@ -33,20 +33,19 @@ interface Versions extends AutoCloseable {
         if (revision <= 0 || revision == currentRevision || range.isEmpty()) {
             return current(keyspace, range);
         }
-        return range.single()
-                ? new SingleVersion(range.start(), at(keyspace, range.start(), revision))
-                : new VersionsAt(keyspace, range, revision);
+        Moment moment = Moment.after(revision);
+        return range.single() ? single(keyspace, range.start(), moment) : VersionsAt.open(keyspace, range, moment);
     }
 
-    private static byte @Nullable [] at(Keyspace keyspace, Bytes key, long revision) {
-        byte[] current = keyspace.get(RecordKeys.current(key));
-        if (current != null && Version.mod(current) <= revision) {
-            return current;
+    /** Opens the version of one key at an earlier moment. */
+    static Versions single(Keyspace keyspace, Bytes key, Moment moment) {
+        byte[] version = keyspace.get(RecordKeys.current(key));
+        if (version == null || Version.mod(version) >= moment.revision()) {
+            byte[] replaced = HistoryLayout.of(keyspace)
+                    .firstReplaced(keyspace, key, moment.revision(), moment.sub(), Long.MAX_VALUE);
+            version = replaced == null ? version : replaced;
         }
-        // This is the version that the first change after the revision replaced. It can be newer than the revision
-        // itself.
-        byte[] replaced = HistoryLayout.of(keyspace).firstReplaced(keyspace, key, revision + 1, 0, Long.MAX_VALUE);
-        return replaced != null && Version.mod(replaced) <= revision ? replaced : null;
+        return new SingleVersion(key, version != null && moment.contains(key, version) ? version : null);
     }
 
     /** An iterator over one version or none. */

@@ -6,14 +6,14 @@ import io.jangada.kv.model.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions in a range that were visible at an earlier revision.
+ * The versions in a range that were visible at an earlier moment.
  *
  * <p>This merges two iterations in key order: over replaced versions and over current ones. For each key, the first
- * change after the revision decides. The version that it replaced was visible, unless that version is newer than the
- * revision; then the key did not exist. Without such a change, the current version is the visible one.
+ * change after the moment decides. The version that it replaced was visible, unless that version is newer than the
+ * moment; then the key did not exist. Without such a change, the current version is the visible one.
  */
 final class VersionsAt implements Versions {
-    private final long revision;
+    private final Moment moment;
     private final Cursor current;
     private final Cursor history;
     private @Nullable Bytes currentKey;
@@ -21,12 +21,20 @@ final class VersionsAt implements Versions {
     private @Nullable Bytes key;
     private byte @Nullable [] version;
 
-    VersionsAt(Keyspace keyspace, KeyRange range, long revision) {
-        this.revision = revision;
-        this.history = HistoryLayout.of(keyspace).scan(keyspace, range.historyFrom(), range.historyTo(), revision + 1);
+    /** Takes over a cursor with at least the versions in the range that were replaced after the moment. */
+    VersionsAt(Keyspace keyspace, KeyRange range, Moment moment, Cursor history) {
+        this.moment = moment;
+        this.history = history;
         this.current = keyspace.scan(range.currentFrom(), range.currentTo());
         advanceCurrent();
         advanceHistory();
+    }
+
+    /** Opens the versions by a scan of the range's history. */
+    static Versions open(Keyspace keyspace, KeyRange range, Moment moment) {
+        Cursor history =
+                HistoryLayout.of(keyspace).scan(keyspace, range.historyFrom(), range.historyTo(), moment.revision());
+        return new VersionsAt(keyspace, range, moment, history);
     }
 
     @Override
@@ -52,10 +60,10 @@ final class VersionsAt implements Versions {
         boolean decided = false;
         byte[] found = null;
         while (same(candidate, historyKey)) {
-            if (!decided && RecordKeys.revisionOfHistory(history.key()) > revision) {
+            if (!decided && moment.precedes(history.key())) {
                 decided = true;
                 byte[] replaced = history.value();
-                found = Version.mod(replaced) <= revision ? replaced : null;
+                found = moment.contains(candidate, replaced) ? replaced : null;
             }
             advanceHistory();
         }
@@ -63,7 +71,7 @@ final class VersionsAt implements Versions {
             return found;
         }
         byte[] record = current.value();
-        return Version.mod(record) <= revision ? record : null;
+        return moment.contains(candidate, record) ? record : null;
     }
 
     private static boolean same(Bytes one, @Nullable Bytes other) {

@@ -1,6 +1,7 @@
 package io.jangada.server.api;
 
 import io.jangada.core.config.Timing;
+import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
@@ -109,12 +110,22 @@ final class Commands {
         if (command.length > maxRequestBytes) {
             throw new ServerException(ServerError.REQUEST_TOO_LARGE);
         }
-        return gateway.propose(command, deadlineNanos, timer).thenApply(response -> {
-            if (response instanceof KvResponse.Refused refused) {
-                throw new KvException(refused.error());
-            }
-            return response;
-        });
+        if (!DeferredResponses.mayHaveData(request.content())) {
+            return gateway.propose(command, deadlineNanos, timer).thenApply(Commands::accepted);
+        }
+        // These services read at most one key in a command, so the response needs no limit.
+        DeferredResponses.Hold hold = store.responses().hold();
+        return gateway.propose(command, deadlineNanos, timer)
+                .thenApply(outline -> hold.complete(request, accepted(outline), unused -> {}))
+                .whenComplete((response, failure) -> hold.close());
+    }
+
+    /** Returns the response, or throws {@link KvException} if the store has rejected the request. */
+    static KvResponse accepted(KvResponse response) {
+        if (response instanceof KvResponse.Refused refused) {
+            throw new KvException(refused.error());
+        }
+        return response;
     }
 
     /** Returns the current revision of the store. */

@@ -13,6 +13,7 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.etcd.rpc.TxnResponse;
+import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
@@ -30,7 +31,6 @@ import io.jangada.server.memory.ResponseMeter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -39,6 +39,8 @@ import java.util.function.Function;
  * <p>Handlers run on event loops and never block. Single keys are read on the event loop, ranges on other threads.
  */
 final class KvService extends KVGrpc.KVImplBase {
+    private static final int MAX_KEYS_ON_EVENT_LOOP = 8;
+
     private final RequestGateway<KvResponse> gateway;
     private final KeyValueStore store;
     private final Headers headers;
@@ -142,31 +144,55 @@ final class KvService extends KVGrpc.KVImplBase {
         }
     }
 
-    /** Proposes a write. If its response contains data, memory for that is reserved first. */
+    /** Proposes a write. The data of its response is read after the command is applied. */
     private <T extends MessageLite> void write(UnaryCall<T> call, KvRequest request, Function<KvResponse, T> encode) {
         RequestRules.check(request);
-        io.jangada.kv.model.TxnRequest returned = ReturnedData.of(request);
-        if (returned == null) {
+        if (!DeferredResponses.mayHaveData(request)) {
             replyAfter(call, propose(call, request), encode);
             return;
         }
-        access.require(call.caller(), request);
-        Function<ResponseMeter, Boolean> query = meter -> measure(returned, meter);
-        Consumer<Boolean> then = unused -> replyAfter(call, propose(call, request), encode);
-        if (ReturnedData.isOfSingleKeys(returned)) {
-            reads.readKey(call, query, then);
+        DeferredResponses.Hold hold = store.responses().hold();
+        call.whenEnded(hold::close);
+        Future<?> unused = propose(call, request).whenComplete((outline, failure) -> {
+            if (failure == null) {
+                call.onEventLoop(() -> complete(call, hold, request, Commands.accepted(outline), encode));
+            } else {
+                call.fail(failure);
+            }
+        });
+    }
+
+    private <T extends MessageLite> void complete(
+            UnaryCall<T> call,
+            DeferredResponses.Hold hold,
+            KvRequest request,
+            KvResponse outline,
+            Function<KvResponse, T> encode) {
+        if (changes(outline)) {
+            call.applied(outline.revision());
+        }
+        long keys = DeferredResponses.keysToRead(request, outline);
+        Function<ResponseMeter, T> query = meter -> encode.apply(hold.complete(request, outline, meter));
+        if (keys == 0) {
+            call.reply(() -> encode.apply(outline));
+        } else if (keys <= MAX_KEYS_ON_EVENT_LOOP) {
+            reads.readKey(call, query, answer -> call.reply(() -> answer));
         } else {
-            reads.readRange(call, query, then);
+            readRange(call, query);
         }
     }
 
-    private Boolean measure(io.jangada.kv.model.TxnRequest returned, ResponseMeter meter) {
-        try {
-            return store.readOnlyTxn(returned, meter).succeeded();
-        } catch (KvException e) {
-            // The store returns the same error for the write, based on its state at that time.
-            return false;
+    /** Returns whether the request with this response has changed a key. */
+    private static boolean changes(KvResponse response) {
+        if (response instanceof KvResponse.Txn txn) {
+            for (KvResponse step : txn.responses()) {
+                if (changes(step)) {
+                    return true;
+                }
+            }
         }
+        return response instanceof KvResponse.Put
+                || (response instanceof KvResponse.DeleteRange delete && delete.deleted() > 0);
     }
 
     private CompletableFuture<KvResponse> propose(UnaryCall<?> call, KvRequest request) {
@@ -192,7 +218,7 @@ final class KvService extends KVGrpc.KVImplBase {
         Future<?> unused = done.whenComplete((answer, failure) -> {
             if (failure == null) {
                 call.executed();
-                call.reply(() -> encode.apply(accepted(answer)));
+                call.reply(() -> encode.apply(Commands.accepted(answer)));
             } else {
                 call.fail(failure);
             }
@@ -217,12 +243,5 @@ final class KvService extends KVGrpc.KVImplBase {
                         call.fail(failure);
                     }
                 });
-    }
-
-    private static KvResponse accepted(KvResponse answer) {
-        if (answer instanceof KvResponse.Refused refused) {
-            throw new KvException(refused.error());
-        }
-        return answer;
     }
 }

@@ -20,6 +20,7 @@ import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.memory.ResponseMeter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -87,12 +88,13 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         if (lease != null) {
             response.setGrantedTTL(lease.ttlSeconds());
             if (request.getKeys()) {
-                List<Bytes> keys = store.keysOfLease(id);
-                access.requireRead(caller, keys);
-                for (Bytes key : keys) {
+                List<Bytes> keys = new ArrayList<>();
+                store.forEachKeyOfLease(id, key -> {
                     meter.accept(key.length());
-                    response.addKeys(ByteStrings.of(key));
-                }
+                    keys.add(key);
+                });
+                access.requireRead(caller, keys);
+                keys.forEach(key -> response.addKeys(ByteStrings.of(key)));
             }
         }
         return response.build();
@@ -104,9 +106,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         read(call, meter -> {
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(headers.at(store.revision()));
-            store.leases()
-                    .ids()
-                    .forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+            for (long id : store.leases().ids()) {
+                meter.accept(0);
+                response.addLeases(LeaseStatus.newBuilder().setID(id));
+            }
             return response.build();
         });
     }

@@ -49,6 +49,9 @@ final class UnaryCall<T extends MessageLite> {
     private boolean answered;
 
     private volatile Runnable cancelAction = () -> {};
+    private Runnable endAction = () -> {};
+    /** The revision of the request's changes; 0 if none are known. Only for the event loop. */
+    private long appliedAt;
 
     private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, CallLimits limits) {
         this.method = method;
@@ -96,6 +99,17 @@ final class UnaryCall<T extends MessageLite> {
     /** Records that the request has taken effect. From now on, no error may say that it was rejected. Thread-safe. */
     void executed() {
         executed = true;
+    }
+
+    /** Records that the request has changed keys. Every later error says so. Call this on the event loop. */
+    void applied(long revision) {
+        executed();
+        appliedAt = revision;
+    }
+
+    /** Sets an action that runs when the call ends, for whatever reason. Call this in the handler of the call. */
+    void whenEnded(Runnable action) {
+        endAction = action;
     }
 
     /** Creates an empty memory reservation for the response and releases a previous one. Thread-safe. */
@@ -169,7 +183,8 @@ final class UnaryCall<T extends MessageLite> {
         } else if (!ended) {
             Throwable cause = known(GrpcErrors.causeOf(failure));
             limits.rejections().countIfRejected(cause);
-            sendError(GrpcErrors.statusOf(method, cause));
+            Status status = GrpcErrors.statusOf(method, cause);
+            sendError(appliedAt == 0 ? status : ServerError.appliedWithoutResponse(appliedAt));
         }
     }
 
@@ -189,6 +204,7 @@ final class UnaryCall<T extends MessageLite> {
     private void cancelled() {
         LOG.debug("the client canceled its call of {}", method);
         ended = true;
+        endAction.run();
         cancelAction.run();
         release();
         limits.memory().largeResponses().wake();
@@ -199,6 +215,7 @@ final class UnaryCall<T extends MessageLite> {
             return;
         }
         ended = true;
+        endAction.run();
         try {
             observer.onNext(answer);
             observer.onCompleted();
@@ -215,6 +232,7 @@ final class UnaryCall<T extends MessageLite> {
 
     private void sendError(Status status) {
         ended = true;
+        endAction.run();
         release();
         observer.onError(new StatusRuntimeException(status));
         noteIfSlow(String.valueOf(status.getDescription()));

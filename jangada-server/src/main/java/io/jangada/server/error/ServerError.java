@@ -78,6 +78,16 @@ public enum ServerError {
         return code.toStatus().withDescription(text);
     }
 
+    /**
+     * Returns the gRPC status for a write that has taken effect, but whose response cannot be built. Clients neither
+     * repeat a call with this code nor take it for a rejection.
+     */
+    public static Status appliedWithoutResponse(long revision) {
+        return Status.INTERNAL.withDescription("etcdserver: the request was applied at revision " + revision
+                + ", but its response is too large or this member is overloaded. Do not repeat the request; read the"
+                + " data in parts (limit), at this revision or the previous one");
+    }
+
     /** Returns the gRPC status for a request that the store rejects. */
     public static Status statusOf(KvError error) {
         Status.Code code =

@@ -64,6 +64,7 @@ record NodeFactory(
     }
 
     private RaftNode<KvResponse> startNode(KeyValueStore store, Consumer<String> whenDisowned) throws IOException {
+        store.responses().enable();
         SnapshotLimits limits = SnapshotLimits.DEFAULT;
         Jangada<KvResponse> node = Jangada.builder(store)
                 .cluster(identity.cluster())

@@ -18,6 +18,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.SplitHttpResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
@@ -147,24 +148,31 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void aWriteWithATooLargeResponseIsRejectedBeforeItIsProposed() throws InterruptedException {
+    void aWriteWithATooLargeResponseReportsThatItWasApplied() throws InterruptedException {
         fill(20);
-        DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
-                .setKey(EVERYTHING.getKey())
-                .setRangeEnd(EVERYTHING.getRangeEnd())
-                .setPrevKv(true)
-                .build();
-        int before = port.node().calls();
-        assertThatThrownBy(() -> kv.deleteRange(delete)).hasMessageContaining("the answer needs more than");
-        assertThatThrownBy(() -> kv.txn(TxnRequest.newBuilder()
-                        .addSuccess(RequestOp.newBuilder()
-                                .setRequestPut(PutRequest.newBuilder().setKey(bytes("a"))))
-                        .addSuccess(RequestOp.newBuilder().setRequestRange(EVERYTHING))
+        TxnRequest.Builder txn = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder().setKey(bytes("a"))))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(EVERYTHING));
+        assertThatThrownBy(() -> kv.txn(txn.build()))
+                .hasMessageStartingWith("INTERNAL: etcdserver: the request was applied at revision 22, but");
+        // A branch that changes nothing is rejected like a read.
+        txn.setSuccess(0, RequestOp.newBuilder().setRequestRange(EVERYTHING));
+        txn.addFailure(
+                RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes("a"))));
+        assertThatThrownBy(() -> kv.txn(txn.build())).hasMessageStartingWith("RESOURCE_EXHAUSTED");
+        assertThatThrownBy(() -> kv.deleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(EVERYTHING.getKey())
+                        .setRangeEnd(EVERYTHING.getRangeEnd())
+                        .setPrevKv(true)
                         .build()))
-                .hasMessageContaining("the answer needs more than");
-        assertThat(port.node().calls()).isEqualTo(before);
-        assertThat(kv.deleteRange(delete.toBuilder().setPrevKv(false).build()).getDeleted())
+                .hasMessageStartingWith("INTERNAL: etcdserver: the request was applied at revision 23, but");
+        assertThat(kv.range(EVERYTHING).getCount()).isZero();
+        assertThat(kv.range(EVERYTHING.toBuilder().setRevision(22).build()).getCount())
                 .isEqualTo(20);
+        // The failed calls hold no history, so a physical compaction ends.
+        kv.compact(
+                CompactionRequest.newBuilder().setRevision(23).setPhysical(true).build());
         assertAllMemoryFree();
     }
 

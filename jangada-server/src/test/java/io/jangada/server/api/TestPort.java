@@ -59,6 +59,7 @@ public final class TestPort implements AutoCloseable {
 
     private TestPort(ServerMemory memory, WebOrigins webOrigins) {
         this.memory = memory;
+        store.responses().enable();
         node.become(members(0x9));
         ClusterView clusterView = new ClusterView(
                 new ClusterId(0xcafe), SELF, () -> node.status().raft().membership());
