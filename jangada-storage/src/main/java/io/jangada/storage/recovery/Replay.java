@@ -101,10 +101,16 @@ final class Replay {
         return new LogPosition(index.lastIndex(), index.lastTerm());
     }
 
-    /** Returns the end of the log after the latest truncation, as far as it is known. */
+    /**
+     * Returns the last entry that the latest truncation has kept. If that entry is lost, its term is unknown, and the
+     * result is the end of the log: an earlier position would omit durable entries.
+     */
     LogPosition endOfTruncatedLog() {
         long term = index.termAnywhere(truncation.index());
-        return term == 0 ? lastBeforeGap() : new LogPosition(truncation.index(), term);
+        if (term != 0) {
+            return new LogPosition(truncation.index(), term);
+        }
+        return truncation.index() > index.lastIndex() ? last : lastBeforeGap();
     }
 
     /** Returns whether all entries from the base to the end of the log are present. */

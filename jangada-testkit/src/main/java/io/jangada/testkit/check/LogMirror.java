@@ -37,11 +37,6 @@ public final class LogMirror {
     private LogContents durable = new LogContents();
     /** The last position that was durable before the latest sync and has not been truncated since. */
     private LogPosition durableBeforeSync = NOWHERE;
-    /**
-     * True if the latest sync has truncated entries. If this truncation is lost, the node cannot know the term of the
-     * remaining last entry.
-     */
-    private boolean truncatedBySync;
     /** The durable entry that the node has reported as lost since its start; reset when the log has reached it. */
     private LogPosition reportedLoss = NOWHERE;
 
@@ -109,14 +104,12 @@ public final class LogMirror {
     public void sync() {
         if (!unsynced.isEmpty()) {
             durableBeforeSync = durable.lastPosition();
-            truncatedBySync = false;
         }
         while (!unsynced.isEmpty()) {
             WriteBatch batch = unsynced.remove();
             durable.apply(batch);
             noteOwnEntry();
             removeReplacedMissing(batch);
-            truncatedBySync |= batch.truncates() || batch.salvage() == WriteBatch.SalvageFate.DROP;
             Promised more = batch.promised();
             if (more != null && more.certain().isAfter(reportedLoss)) {
                 reportedLoss = more.certain();
@@ -188,14 +181,12 @@ public final class LogMirror {
             }
         }
         boolean lost = found.last() < durable.last();
-        truncatedBySync = false;
         missing.putAll(durable.everything());
         missing.keySet().removeAll(found.everything().keySet());
         unsynced.clear();
         written = found;
         durable = found.copy();
         noteOwnEntry();
-        durableBeforeSync = NOWHERE;
         reportedLoss = state.promised().certain();
         return lost;
     }
@@ -252,12 +243,9 @@ public final class LogMirror {
 
     /**
      * Returns the last position that was durable before the latest sync, if this state has it and the node has not
-     * found it. A torn write can explain the loss only if the write included a truncation.
+     * found it.
      */
     private LogPosition certainlyMissing(LogContents found, LogContents state) {
-        if (truncatedBySync) {
-            return NOWHERE;
-        }
         boolean inState = state.holds(durableBeforeSync.index())
                 && state.position(durableBeforeSync.index()).equals(durableBeforeSync);
         return inState && durableBeforeSync.index() > found.last() ? durableBeforeSync : NOWHERE;

@@ -38,13 +38,13 @@ class LostTruncationTest {
     }
 
     @Test
-    void entriesAfterATruncationInTheLatestWriteMayBeMissing() throws IOException {
+    void entriesThatALostTruncationInTheLatestWriteHasKeptAreCertainlyMissing() throws IOException {
         try (SegmentedLog log = ScriptRun.open(disk)) {
             write(log, WriteBatch.KEEP_ALL, 1, entries(1, 10, 1));
             write(log, 5, 2, entries(6, 7, 2));
         }
         LogState found = withoutRecords();
-        assertThat(found.promised().certain().index()).isZero();
+        assertThat(found.promised().certain()).isEqualTo(new LogPosition(7, 2));
         assertThat(found.promised().possible()).isEqualTo(new LogPosition(7, 2));
     }
 
@@ -62,6 +62,31 @@ class LostTruncationTest {
                 .as("missing " + found.promised())
                 .isFalse();
         assertThat(found.promised().possible()).isEqualTo(new LogPosition(96, 8));
+    }
+
+    /** Only the lost record shows the term of the entry at which the latest write has truncated the log. */
+    @Test
+    void durableEntriesBeforeATruncationInTheLatestWriteAreCertainlyMissing() throws IOException {
+        try (SegmentedLog log = ScriptRun.open(disk)) {
+            write(log, WriteBatch.KEEP_ALL, 1, entries(1, 5, 1));
+            write(log, WriteBatch.KEEP_ALL, 2, List.of(Entry.command(6, 1, new byte[2_000])));
+            write(log, WriteBatch.KEEP_ALL, 3, entries(7, 7, 1));
+            write(log, WriteBatch.KEEP_ALL, 4, entries(8, 10, 2));
+            write(log, 7, 5, entries(8, 9, 3));
+        }
+        // The payload of entry 6 consists of zeros, so the first damaged record is that of entry 7.
+        for (Sector sector : disk.sectors("0000000000000001.log")) {
+            if (sector.offset() >= RECORDS_FROM + 1_024 && sector.offset() < RECORDS_FROM + 3_072) {
+                disk.decay().zero(sector);
+            }
+        }
+        try (SegmentedLog log = ScriptRun.open(disk)) {
+            LogState found = log.recovered();
+            assertThat(found.lastIndex()).isEqualTo(6);
+            assertThat(new LogPosition(7, 1).isAfter(found.promised().certain()))
+                    .as("missing " + found.promised() + " " + found.salvage())
+                    .isFalse();
+        }
     }
 
     private static void write(SegmentedLog log, long truncateAfter, long sequence, List<Entry> entries)
