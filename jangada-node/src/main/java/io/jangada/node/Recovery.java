@@ -37,7 +37,8 @@ record Recovery(
      * Determines the start of a node. If the snapshot before the log is damaged, but the state machine has a store of
      * its own, a new snapshot is taken from it first.
      *
-     * @throws UncheckedIOException with a {@link DamagedStateException} if files of the state machine are damaged
+     * @throws UncheckedIOException with a {@link DamagedStateException} if files of the state machine are damaged, or
+     *     if its state needs a damaged snapshot
      */
     static Recovery of(LogState log, SnapshotStore store, StateMachine<?> machine, LogPosition lastApplied) {
         if (!(machine instanceof Witness)) {
@@ -50,7 +51,22 @@ record Recovery(
         if (newest.map(SnapshotMeta::index).orElse(0L) < log.firstIndex() - 1) {
             newest = replaceDamaged(log, store, machine, lastApplied.index()).or(store::newest);
         }
-        return of(log, newest, lastApplied);
+        try {
+            return of(log, newest, lastApplied);
+        } catch (IllegalArgumentException | IllegalStateException mismatch) {
+            if (!store.hasDamagedFiles()) {
+                throw mismatch;
+            }
+            // The state machine restores a received snapshot before the reset of the log is durable.
+            throw unusableState("the log does not contain its last entry " + lastApplied.index()
+                    + ", and the snapshot from which it came is damaged");
+        }
+    }
+
+    /** Returns the exception for a durable state that does not fit the log and the intact snapshots. */
+    static UncheckedIOException unusableState(String reason) {
+        return new UncheckedIOException(new DamagedStateException("Cannot use the state of the state machine: " + reason
+                + ". Move the store of the state machine away and restart the node: it then rebuilds the state"));
     }
 
     /**

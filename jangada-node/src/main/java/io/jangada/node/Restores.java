@@ -98,9 +98,8 @@ final class Restores {
     /** Returns the snapshot from which a node continues whose durable state is that of a trial. */
     static SnapshotMeta wayBackAfterCrash(SnapshotStore store) {
         return store.newest()
-                .orElseThrow(() -> new IllegalStateException("Cannot use the state of the state machine: the node"
-                        + " stopped while it tested a backup, and the snapshot of the previous state is damaged. Move"
-                        + " the store of the state machine away and restart the node: it then rebuilds the state"));
+                .orElseThrow(() -> Recovery.unusableState("the node stopped while it tested a backup, and the snapshot"
+                        + " of the previous state is damaged"));
     }
 
     boolean isOpen() {

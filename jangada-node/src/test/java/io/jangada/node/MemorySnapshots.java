@@ -38,6 +38,11 @@ final class MemorySnapshots implements SnapshotStore {
         return Optional.ofNullable(damaged);
     }
 
+    @Override
+    public synchronized boolean hasDamagedFiles() {
+        return damaged != null;
+    }
+
     /** Stores a snapshot as if a leader had sent it. */
     synchronized SnapshotMeta put(long index, long term, MembershipAt membership, byte[] state) {
         SnapshotMeta meta = new SnapshotMeta(index, term, membership, state.length, Arrays.hashCode(state));

@@ -3,7 +3,9 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.DamagedStateException;
 import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.StateMachine;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;
@@ -46,6 +48,21 @@ class RecoveryTest {
         assertThat(recovery.stateMachineIndex()).isEqualTo(7);
         assertThat(recovery.recovered().applied()).isEqualTo(7);
         assertThat(recovery.recovered().appliedTerm()).isEqualTo(3);
+    }
+
+    /** The power has failed after the state machine restored a received snapshot, and before the reset of the log. */
+    @Test
+    void aStateThatCameFromADamagedSnapshotIsReportedAsDamaged() {
+        MemorySnapshots store = new MemorySnapshots();
+        store.put(20, 4, AT_20.orElseThrow().membership(), new byte[1]);
+        store.damage();
+        StateMachine<Long> machine = (index, term, command) -> index;
+
+        for (LogState log : List.of(log(1, 0), log(1, 10), log(1, 30))) {
+            assertThatThrownBy(() -> Recovery.of(log, store, machine, new LogPosition(20, 4)))
+                    .hasCauseInstanceOf(DamagedStateException.class)
+                    .hasMessageContaining("Move the store of the state machine away");
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.DamagedStateException;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StorageSpace;
 import io.jangada.api.error.NodeClosedException;
@@ -303,7 +304,9 @@ class RestoreTest {
         group.pass(100);
         group.snapshots(id).damage();
 
-        assertThatThrownBy(() -> group.restart(id)).hasMessageContaining("while it tested a backup");
+        assertThatThrownBy(() -> group.restart(id))
+                .hasMessageContaining("while it tested a backup")
+                .hasCauseInstanceOf(DamagedStateException.class);
     }
 
     @Test

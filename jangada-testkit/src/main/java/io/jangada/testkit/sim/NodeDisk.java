@@ -33,6 +33,7 @@ final class NodeDisk {
     private boolean interrupted;
 
     private boolean endsWithCheckpoint;
+    private boolean hasDamagedSnapshots;
     private long spoiled;
     private boolean filled;
     /** True if writes may have failed for lack of space since the disk was last opened. */
@@ -63,7 +64,15 @@ final class NodeDisk {
 
     /** Damages the disk at random. Returns the damaged sectors. */
     List<DiskDamager.DamagedSector> decay() throws IOException {
-        return new DiskDamager(disk, chance, decay, endsWithCheckpoint).damage(interrupted);
+        List<DiskDamager.DamagedSector> damage =
+                new DiskDamager(disk, chance, decay, endsWithCheckpoint).damage(interrupted);
+        hasDamagedSnapshots |= damage.stream().anyMatch(DiskDamager.DamagedSector::mayHitSnapshots);
+        return damage;
+    }
+
+    /** Returns whether damage may have hit a snapshot on this disk at any time. */
+    boolean hasDamagedSnapshots() {
+        return hasDamagedSnapshots;
     }
 
     /** Returns the number of sectors corrupted by power failures since the previous call. */

@@ -34,6 +34,11 @@ final class ObservedSnapshots implements SnapshotStore {
     }
 
     @Override
+    public boolean hasDamagedFiles() {
+        return store.hasDamagedFiles();
+    }
+
+    @Override
     public SnapshotMeta take(long index, long term, MembershipAt membership, StateSnapshot state) throws IOException {
         SnapshotMeta taken = store.take(index, term, membership, state);
         world.checks().stored(node, taken);

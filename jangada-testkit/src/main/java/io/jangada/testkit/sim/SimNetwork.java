@@ -15,9 +15,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -184,8 +186,15 @@ final class SimNetwork {
             if (common != own) {
                 world.stats().deed(Deed.OLDER_PEER);
             }
+            Objects.requireNonNull(attachments.get(node)).greeted.add(peer);
             groups.connected(peer, receiver -> common.greet(receiver, peer, other.incarnation));
         }
+    }
+
+    /** Returns whether the running process of a node has received a greeting from this peer. */
+    boolean isGreeted(NodeId node, NodeId peer) {
+        Attachment attachment = attachments.get(node);
+        return attachment != null && attachment.greeted.contains(peer);
     }
 
     private long delay() {
@@ -347,6 +356,7 @@ final class SimNetwork {
         private final long incarnation;
         private final Runnable afterSend;
         private final GroupReceivers groups = new GroupReceivers();
+        private final Set<NodeId> greeted = new HashSet<>();
         private Membership membership = Membership.NONE;
         private boolean open = true;
 

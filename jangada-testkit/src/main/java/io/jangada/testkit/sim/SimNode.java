@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.api.DamagedStateException;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.RaftNode;
@@ -106,6 +107,11 @@ final class SimNode {
         return process == null ? null : process.node().status();
     }
 
+    /** Returns whether the current process has received a greeting from this peer. */
+    boolean isGreetedBy(NodeId peer) {
+        return network.isGreeted(id, peer);
+    }
+
     /** Returns whether the node considers itself the leader. */
     boolean leads() {
         return ledTerm() > 0;
@@ -165,7 +171,12 @@ final class SimNode {
         try {
             started = factory.start(machine);
         } catch (RuntimeException e) {
-            world.checks().report(new SafetyViolation("Recovery", "node " + id + " does not start: " + e));
+            if (hasDamagedState(e)) {
+                end(false);
+                rebuildState();
+            } else {
+                world.checks().report(new SafetyViolation("Recovery", "node " + id + " does not start: " + e));
+            }
             return;
         }
         process = started;
@@ -180,10 +191,12 @@ final class SimNode {
 
     /** Stops the process, by a power failure or without one. After a power failure, the disk may lose unsynced data. */
     void crash(boolean powerFailure) {
-        SimProcess dying = process;
-        if (dying == null) {
-            return;
+        if (process != null) {
+            end(powerFailure);
         }
+    }
+
+    private void end(boolean powerFailure) {
         world.trace().on(id, powerFailure ? 1 : 2, () -> powerFailure ? "POWER FAILURE" : "KILLED");
         host.stop(powerFailure);
         network.detach(id);
@@ -325,6 +338,13 @@ final class SimNode {
             }
             return;
         }
+        if (hasDamagedState(status.failure())) {
+            if (!isInTurn()) {
+                crash(false);
+                rebuildState();
+            }
+            return;
+        }
         if (wiped && !isInTurn()) {
             // As expected, the wiped node has detected that its data is lost.
             world.stats().deed(Deed.WIPED_REFUSED);
@@ -334,6 +354,21 @@ final class SimNode {
         if (!wiped) {
             world.checks().report(new SafetyViolation("NoFailure", "node " + id + " has failed: " + status.failure()));
         }
+    }
+
+    /** Returns whether the node rejects its durable state, and damage to its disk explains that. */
+    private boolean hasDamagedState(@Nullable Throwable failure) {
+        return failure != null
+                && failure.getCause() instanceof DamagedStateException
+                && stateMachine.lastApplied() > 0
+                && disk.hasDamagedSnapshots();
+    }
+
+    /** Follows the advice of the node: removes the store of the state machine, and starts again. */
+    private void rebuildState() {
+        world.trace().on(id, 24, () -> "STATE moved away");
+        stateMachine = new SimStateMachine(id, world);
+        start();
     }
 
     private final class Run implements NodeRunners.Host {

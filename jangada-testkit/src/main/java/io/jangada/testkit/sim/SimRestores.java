@@ -126,6 +126,7 @@ final class SimRestores {
             NodeId node = peer.node();
             knows |= roster.versionOf(node) != Version.CURRENT
                     && peer.matchIndex() > 0
+                    && process.host().isGreetedBy(node)
                     && process.node().status().raft().currentMembership().isMember(node);
         }
         return !knows || roster.versionOf(process.id()) != Version.CURRENT;
