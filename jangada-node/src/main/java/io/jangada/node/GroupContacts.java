@@ -30,7 +30,9 @@ final class GroupContacts {
     private volatile @Nullable GroupRow row;
     private volatile Membership membership = Membership.NONE;
     private List<NodeId> members = List.of();
-    private boolean committed;
+    /** The latest identity that was committed. A node that loses its snapshot can fall back to an earlier one. */
+    private long committedIdentity;
+
     private boolean anyWaiting;
 
     GroupContacts(SharedTransport shared, GroupId group) {
@@ -62,7 +64,10 @@ final class GroupContacts {
             members = current.isMember(status.self()) ? current.members() : List.of();
             inContact.retainAll(members);
         }
-        committed |= current.identity() != 0 && status.membership().index() <= status.commitIndex();
+        if (status.membership().index() <= status.commitIndex()) {
+            committedIdentity = current.identity();
+        }
+        boolean committed = committedIdentity != 0 && committedIdentity == current.identity();
         GroupRow next = new GroupRow(current.identity(), committed, status.term(), status.leader());
         if (next.equals(row)) {
             return otherMembers;

@@ -83,7 +83,7 @@ final class VirtualHosts {
         node.workers().forEach(worker -> tasks.add(new Task(place, worker)));
     }
 
-    private SharedTransport startHost(long host) {
+    SharedTransport startHost(long host) {
         SharedTransport shared = SharedTransport.assemble(
                 NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos, random.nextLong());
         shared.workers().forEach(worker -> tasks.add(new Task(new Place(host, 0), worker)));
