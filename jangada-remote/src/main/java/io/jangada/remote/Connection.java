@@ -4,16 +4,21 @@ import io.jangada.remote.wire.FrameReader;
 import io.jangada.remote.wire.FrameWriter;
 import io.jangada.remote.wire.Message;
 import io.jangada.transport.tls.TlsFailure;
+import io.jangada.transport.tls.Validity;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.ProtocolException;
 import java.net.SocketException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** One side of a connection: its frames, its idle timeout and its end. Used only on the thread of its channel. */
@@ -107,6 +112,18 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     protected final void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws ProtocolException {
         if (!ended) {
             reader.read(bytes, this);
+        }
+    }
+
+    @Override
+    public final void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+            SSLSession session =
+                    context.pipeline().get(SslHandler.class).engine().getSession();
+            String problem = Validity.problemOfSession(session, Instant.now());
+            if (problem != null) {
+                end(new TlsFailure(TlsFailure.Kind.CERTIFICATE, problem).explain("this program"));
+            }
         }
     }
 

@@ -7,8 +7,6 @@ import io.jangada.transport.tls.WatchedCredentials;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -31,21 +29,15 @@ final class TlsHandlers implements AutoCloseable {
             WatchedCredentials files = WatchedCredentials.open("remote clients", settings.files);
             watched = files;
             context = () -> files.current().context();
-        } else {
-            SSLContext fixed =
-                    settings.context != null ? settings.context : trusting(requireNonNull(settings.authorities));
+        } else if (settings.context != null) {
+            SSLContext shared = settings.context;
             watched = null;
-            context = () -> fixed;
-        }
-    }
-
-    private static SSLContext trusting(Path authorities) throws IOException {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {TlsCredentials.trustOf(authorities)}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException("This Java platform does not support TLS: " + e.getMessage(), e);
+            context = () -> shared;
+        } else {
+            TrustManager trust = TlsCredentials.trustOf(requireNonNull(settings.authorities));
+            watched = null;
+            // A new context resumes no session, so each handshake verifies the certificate.
+            context = () -> TlsCredentials.newContext(null, trust);
         }
     }
 

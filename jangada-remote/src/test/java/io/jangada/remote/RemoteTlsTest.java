@@ -4,6 +4,7 @@ import static io.jangada.remote.ServedGroup.bytes;
 import static io.jangada.remote.ServedGroup.clientOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ReadLevel;
@@ -18,10 +19,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +133,40 @@ class RemoteTlsTest {
         InetSocketAddress server = serve(both);
         assertThatThrownBy(() -> propose(server, RemoteTls.trusting(authority))).hasMessageContaining("Cannot reach");
         assertThat(propose(server, both)).isEqualTo("1");
+    }
+
+    /** Each pair of sides connects twice with the same contexts, so that the JDK would resume the first session. */
+    @Test
+    @Tag("long")
+    void anExpiredCertificateResumesNoSession() throws Exception {
+        TlsFiles lasting = requireNonNull(tls(TRUSTED, "127.0.0.1", true).files);
+        InetSocketAddress withFiles = serve(tls(TRUSTED, "127.0.0.1", true));
+        InetSocketAddress withContext = serve(contextOf(lasting));
+        RemoteTls lastingClient = contextOf(lasting);
+        // The first handshake of a process is slow.
+        propose(withFiles, lastingClient);
+
+        Instant end = Instant.now().plusSeconds(5);
+        KeyedCertificate own = TRUSTED.issue(CertificateProfile.tls(
+                "short", List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), Duration.ofSeconds(5)));
+        TlsFiles expiring = new TlsFiles(
+                Files.writeString(folder.resolve("short.crt"), own.certificatePem()),
+                Files.writeString(folder.resolve("short.key"), own.keyPem()),
+                authority,
+                null);
+        RemoteTls expiringClient = contextOf(expiring);
+        InetSocketAddress expiringServer = serve(contextOf(expiring));
+        List<ThrowingCallable> connections = List.of(
+                () -> propose(withFiles, expiringClient),
+                () -> propose(withContext, expiringClient),
+                () -> propose(expiringServer, lastingClient));
+        connections.forEach(connection -> assertThatCode(connection).doesNotThrowAnyException());
+        Thread.sleep(Math.max(0, Duration.between(Instant.now(), end).toMillis()) + 100);
+        connections.forEach(connection -> assertThatThrownBy(connection).hasMessageContaining("Cannot reach"));
+    }
+
+    private static RemoteTls contextOf(TlsFiles files) throws IOException {
+        return RemoteTls.ofContext(TlsCredentials.read(files).context(), true);
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.jangada.transport;
 
-import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.WatchedCredentials;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -16,13 +14,12 @@ import javax.net.ssl.SSLContext;
 record FileCredentials(WatchedCredentials files) implements PeerCredentials {
 
     @Override
-    public SSLContext dialing() throws GeneralSecurityException {
-        TlsCredentials current = files.current();
-        return current.context(current.trustManager().orElseThrow());
+    public SSLContext dialing() {
+        return files.current().context();
     }
 
     @Override
-    public SSLContext listening() throws GeneralSecurityException {
+    public SSLContext listening() {
         return files.current().context(new AnyCertificate());
     }
 

@@ -2,11 +2,13 @@ package io.jangada.transport;
 
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.tls.CertificateText;
+import io.jangada.transport.tls.Validity;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -58,6 +60,10 @@ final class PeerCertificates {
         X509Certificate[] chain = chain(handler);
         if (chain.length == 0) {
             return "it has sent no certificate; configure the certificate of node " + peer;
+        }
+        String expired = Validity.problemOfSession(handler.engine().getSession(), Instant.now());
+        if (expired != null) {
+            return expired;
         }
         try {
             credentials.requireTrusted(chain);

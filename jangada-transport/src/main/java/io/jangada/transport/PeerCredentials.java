@@ -1,6 +1,5 @@
 package io.jangada.transport;
 
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -11,13 +10,13 @@ import javax.net.ssl.SSLContext;
 interface PeerCredentials extends AutoCloseable {
 
     /** Returns a context for one outgoing connection. Its handshake fails if the certificate is not trusted. */
-    SSLContext dialing() throws GeneralSecurityException;
+    SSLContext dialing();
 
     /**
      * Returns a context for one incoming connection. Its handshake may accept any certificate, so that this node can
      * explain a refusal to the dialer. Call {@link #requireTrusted} after the handshake.
      */
-    SSLContext listening() throws GeneralSecurityException;
+    SSLContext listening();
 
     /** Returns whether the other side needs a trusted certificate. */
     boolean areVerified();

@@ -2,7 +2,6 @@ package io.jangada.transport;
 
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -64,20 +63,12 @@ final class TlsEndpoint implements AutoCloseable {
 
     /** Returns the handler of a connection that this node opens. */
     SslHandler dialing() {
-        try {
-            return handler(credentials.dialing(), true);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot create a TLS connection: " + e.getMessage(), e);
-        }
+        return handler(credentials.dialing(), true);
     }
 
     /** Returns the handler of a connection that another node has opened. */
     SslHandler listening() {
-        try {
-            return handler(credentials.listening(), false);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot accept a TLS connection: " + e.getMessage(), e);
-        }
+        return handler(credentials.listening(), false);
     }
 
     private SslHandler handler(SSLContext context, boolean dialing) {

@@ -2,14 +2,16 @@ package io.jangada.server.auth;
 
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import javax.naming.InvalidNameException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the user name in the certificate of a client: the common name of its subject, as in etcd. */
+/** Reads the user name in the certificate of a client: the last common name of its subject, as in etcd. */
 final class CertificateName {
     private CertificateName() {}
 
@@ -23,16 +25,25 @@ final class CertificateName {
             if (chain.length == 0 || !(chain[0] instanceof X509Certificate certificate)) {
                 return null;
             }
-            LdapName subject =
-                    new LdapName(certificate.getSubjectX500Principal().getName());
-            return subject.getRdns().stream()
-                    .filter(part -> part.getType().equalsIgnoreCase("CN"))
-                    .map(Rdn::getValue)
-                    .filter(value -> value instanceof String text && !text.isEmpty())
-                    .map(String::valueOf)
-                    .findFirst()
-                    .orElse(null);
-        } catch (SSLPeerUnverifiedException | InvalidNameException e) {
+            return inSubject(certificate.getSubjectX500Principal());
+        } catch (SSLPeerUnverifiedException e) {
+            return null;
+        }
+    }
+
+    /** Returns null if the last common name is empty, or if it shares its position with another one. */
+    static @Nullable String inSubject(X500Principal subject) {
+        try {
+            Attribute last = null;
+            // This is the order in the certificate, which is the reverse of that in the text.
+            for (Rdn part : new LdapName(subject.getName()).getRdns()) {
+                Attribute names = part.toAttributes().get("CN");
+                last = names == null ? last : names;
+            }
+            return last != null && last.size() == 1 && last.get() instanceof String name && !name.isEmpty()
+                    ? name
+                    : null;
+        } catch (NamingException e) {
             return null;
         }
     }

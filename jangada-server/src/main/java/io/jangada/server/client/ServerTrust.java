@@ -46,7 +46,9 @@ public final class ServerTrust {
     }
 
     private static SslContextBuilder builder(@Nullable TlsFiles own) throws IOException {
-        SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+        // A resumed session would accept a certificate that has expired since. The JDK has no switch to prevent it.
+        SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                .sessionTimeout(1);
         return own == null
                 ? builder
                 : builder.keyManager(TlsCredentials.read(own).keyManager());

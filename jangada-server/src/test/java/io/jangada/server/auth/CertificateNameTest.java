@@ -10,8 +10,11 @@ import java.security.cert.CertificateFactory;
 import java.util.Base64;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateNameTest {
     /** A certificate for "O=Example\\, Inc., CN=alice, OU=ops". */
@@ -58,5 +61,21 @@ class CertificateNameTest {
         assertThat(CertificateName.of(session(WITHOUT_NAME))).isNull();
         assertThat(CertificateName.of(session(null))).isNull();
         assertThat(CertificateName.of(null)).isNull();
+    }
+
+    /** The text of a subject starts with the last part of the certificate. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "CN=guest,CN=root | guest",
+                "OU=ops,CN=guest,O=x,CN=root | guest",
+                "C=BR+CN=guest,CN=root | guest",
+                "CN=guest\\,CN\\=root | guest,CN=root",
+                "CN=,CN=root |",
+                "CN=guest+CN=root,CN=root |"
+            })
+    void theLastCommonNameIsTheUser(String subject, @Nullable String user) {
+        assertThat(CertificateName.inSubject(new X500Principal(subject))).isEqualTo(user);
     }
 }

@@ -211,6 +211,36 @@ class ClientTlsTest {
         }
     }
 
+    /** A resumed session would skip the check of the certificate, which may have expired since. */
+    @Test
+    void sessionsAreResumedOnlyIfClientsNeedNoCertificate() throws Exception {
+        TlsFiles own = write("client", authority.issue(profile(Use.CLIENT)));
+        for (String version : List.of("TLSv1.2", "TLSv1.3")) {
+            for (boolean checksClients : List.of(true, false)) {
+                try (ClientPort port = open(checksClients, List.of(version))) {
+                    SSLContext context =
+                            TlsCredentials.read(own).context(TlsCredentials.trustOf(folder.resolve("ca.crt")));
+                    long first = sessionCreationTime(context, port);
+                    while (System.currentTimeMillis() <= first) {
+                        Thread.onSpinWait();
+                    }
+                    assertThat(sessionCreationTime(context, port) == first)
+                            .as(version)
+                            .isEqualTo(!checksClients);
+                }
+            }
+        }
+    }
+
+    private static long sessionCreationTime(SSLContext context, ClientPort port) throws IOException {
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port.number())) {
+            socket.setSoTimeout(20_000);
+            request(socket, "/version");
+            assertThat(read(socket)).startsWith("HTTP/1.1 200 ");
+            return socket.getSession().getCreationTime();
+        }
+    }
+
     @Test
     void aClientWithoutTlsIsRejected() throws Exception {
         try (ClientPort port = open(false)) {

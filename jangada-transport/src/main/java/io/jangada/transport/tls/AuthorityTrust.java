@@ -11,7 +11,9 @@ import java.security.cert.TrustAnchor;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.CertPathTrustManagerParameters;
@@ -20,43 +22,74 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Accepts certificates that these authorities have signed and not revoked.
+ * Accepts certificates that these authorities have signed and not revoked, while the authority itself is valid.
  *
- * <p>The JDK checks the signatures, times and uses of the certificates. Its own check of revocations is off: it needs a
- * current list of each authority, and it can connect to addresses in the certificates.
+ * <p>The JDK checks the signatures, times and uses of the certificates, but not the times of an authority. Its own
+ * check of revocations is off: it needs a current list of each authority, and it can connect to addresses in the
+ * certificates.
  */
 final class AuthorityTrust extends X509ExtendedTrustManager {
-    private final X509ExtendedTrustManager authorities;
+    private final Set<X509Certificate> authorities;
     private final Revocations revocations;
+    private final InstantSource clock;
+    private volatile Anchors anchors;
+
+    /** The trust manager of the JDK for some authorities. */
+    private record Anchors(Set<X509Certificate> authorities, X509ExtendedTrustManager trust) {
+
+        static Anchors of(Set<X509Certificate> authorities) throws GeneralSecurityException {
+            Set<TrustAnchor> anchors = authorities.stream()
+                    .map(certificate -> new TrustAnchor(certificate, null))
+                    .collect(Collectors.toSet());
+            PKIXBuilderParameters rules = new PKIXBuilderParameters(anchors, new X509CertSelector());
+            rules.setRevocationEnabled(false);
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(new CertPathTrustManagerParameters(rules));
+            return new Anchors(authorities, (X509ExtendedTrustManager) factory.getTrustManagers()[0]);
+        }
+    }
 
     /**
      * Creates a trust manager.
      *
      * @param authorities at least one certificate
+     * @param clock decides which authorities are valid
      */
-    AuthorityTrust(Set<X509Certificate> authorities, Revocations revocations) throws GeneralSecurityException {
-        Set<TrustAnchor> anchors = authorities.stream()
-                .map(certificate -> new TrustAnchor(certificate, null))
-                .collect(Collectors.toSet());
-        PKIXBuilderParameters rules = new PKIXBuilderParameters(anchors, new X509CertSelector());
-        rules.setRevocationEnabled(false);
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(new CertPathTrustManagerParameters(rules));
-        this.authorities = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    AuthorityTrust(Set<X509Certificate> authorities, Revocations revocations, InstantSource clock)
+            throws GeneralSecurityException {
+        this.authorities = authorities;
         this.revocations = revocations;
+        this.clock = clock;
+        this.anchors = Anchors.of(authorities);
     }
 
     /** A check of the JDK. */
     private interface Check {
-        void run() throws CertificateException;
+        void run(X509ExtendedTrustManager trust) throws CertificateException;
+    }
+
+    private X509ExtendedTrustManager trustAt(Instant now) throws GeneralSecurityException {
+        Set<X509Certificate> valid = authorities.stream()
+                .filter(authority -> Validity.problemOf(authority, now) == null)
+                .collect(Collectors.toSet());
+        if (valid.isEmpty()) {
+            throw new CertificateException("no trusted authority is valid", new CertPathBuilderException());
+        }
+        Anchors known = anchors;
+        if (!known.authorities().equals(valid)) {
+            known = Anchors.of(valid);
+            anchors = known;
+        }
+        return known.trust();
     }
 
     private void check(X509Certificate[] chain, Check check) throws CertificateException {
+        Instant now = clock.instant();
         try {
-            check.run();
-        } catch (CertificateException e) {
+            check.run(trustAt(now));
+        } catch (GeneralSecurityException e) {
             // The JDK chooses the alert for the other side by this cause.
-            throw new CertificateException(explain(chain, e), e.getCause() == null ? e : e.getCause());
+            throw new CertificateException(explain(chain, e, now), e.getCause() == null ? e : e.getCause());
         }
         for (X509Certificate certificate : chain) {
             if (revocations.contain(certificate)) {
@@ -67,18 +100,14 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private String explain(X509Certificate[] chain, CertificateException problem) {
-        Instant now = Instant.now();
-        for (X509Certificate certificate : chain) {
-            Instant start = certificate.getNotBefore().toInstant();
-            Instant end = certificate.getNotAfter().toInstant();
-            if (now.isAfter(end)) {
-                return CertificateText.describe(certificate) + " has expired on " + end + ". Renew it";
-            }
-            if (now.isBefore(start)) {
-                return CertificateText.describe(certificate) + " is not valid before " + start
-                        + ". Correct the clocks of the machines";
-            }
+    private String explain(X509Certificate[] chain, GeneralSecurityException problem, Instant now) {
+        String ofChain = Validity.problemOfChain(Arrays.asList(chain), now);
+        if (ofChain != null) {
+            return ofChain;
+        }
+        String ofAuthority = Validity.problemOfAlternatives(issuersOf(chain[chain.length - 1], authorities), now);
+        if (ofAuthority != null) {
+            return "the authority of " + CertificateText.describe(chain[0]) + " is not valid: " + ofAuthority;
         }
         if (problem.getCause() instanceof CertPathBuilderException) {
             return CertificateText.describe(chain[0]) + " was signed by '"
@@ -93,42 +122,49 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
         return CertificateText.describe(chain[0]) + " cannot be used: " + problem.getMessage();
     }
 
+    /** Returns the authorities that have the name of the issuer of a certificate. */
+    static List<X509Certificate> issuersOf(X509Certificate certificate, Set<X509Certificate> authorities) {
+        return authorities.stream()
+                .filter(authority -> authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
+                .toList();
+    }
+
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain, () -> authorities.checkClientTrusted(chain, authType));
+        check(chain, trust -> trust.checkClientTrusted(chain, authType));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        check(chain, () -> authorities.checkClientTrusted(chain, authType, socket));
+        check(chain, trust -> trust.checkClientTrusted(chain, authType, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        check(chain, () -> authorities.checkClientTrusted(chain, authType, engine));
+        check(chain, trust -> trust.checkClientTrusted(chain, authType, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain, () -> authorities.checkServerTrusted(chain, authType));
+        check(chain, trust -> trust.checkServerTrusted(chain, authType));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        check(chain, () -> authorities.checkServerTrusted(chain, authType, socket));
+        check(chain, trust -> trust.checkServerTrusted(chain, authType, socket));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        check(chain, () -> authorities.checkServerTrusted(chain, authType, engine));
+        check(chain, trust -> trust.checkServerTrusted(chain, authType, engine));
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authorities.getAcceptedIssuers();
+        return authorities.toArray(X509Certificate[]::new);
     }
 }

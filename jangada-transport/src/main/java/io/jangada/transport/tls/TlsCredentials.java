@@ -7,9 +7,11 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,7 +30,7 @@ public final class TlsCredentials {
     private final Revocations revocations;
     private final X509ExtendedKeyManager keyManager;
     private final @Nullable X509ExtendedTrustManager trustManager;
-    private final SSLContext context;
+    private final SSLContext resuming;
 
     private TlsCredentials(
             List<X509Certificate> chain, PrivateKey key, Set<X509Certificate> authorities, Revocations revocations)
@@ -38,9 +40,9 @@ public final class TlsCredentials {
         this.authorities = authorities;
         this.revocations = revocations;
         this.keyManager = new OwnKey(key, this.chain);
-        this.trustManager = authorities.isEmpty() ? null : new AuthorityTrust(authorities, revocations);
-        // Without a trust manager, the context accepts no certificate.
-        this.context = context(trustManager);
+        this.trustManager =
+                authorities.isEmpty() ? null : new AuthorityTrust(authorities, revocations, InstantSource.system());
+        this.resuming = context(null);
     }
 
     /**
@@ -77,11 +79,14 @@ public final class TlsCredentials {
     }
 
     /**
-     * Returns a context for clients and servers. It accepts the certificates that {@link #trustManager} accepts; the
-     * user must request a client certificate and check the names in certificates.
+     * Returns a context for one connection of a client or server. It accepts the certificates that
+     * {@link #trustManager} accepts; the user must request a client certificate and check the names in certificates.
+     *
+     * <p>If certificates are checked, each call returns a new context. The JDK would otherwise resume sessions, and so
+     * accept certificates that have expired since.
      */
     public SSLContext context() {
-        return context;
+        return trustManager == null ? resuming : context(trustManager);
     }
 
     /**
@@ -92,18 +97,31 @@ public final class TlsCredentials {
     public static X509ExtendedTrustManager trustOf(Path authorities) throws IOException {
         try {
             return new AuthorityTrust(
-                    new LinkedHashSet<>(PemFile.read(authorities).certificates()), Revocations.NONE);
+                    new LinkedHashSet<>(PemFile.read(authorities).certificates()),
+                    Revocations.NONE,
+                    InstantSource.system());
         } catch (GeneralSecurityException e) {
             throw new IOException("Cannot use " + authorities + ": " + e.getMessage(), e);
         }
     }
 
-    /** Returns a context with the own certificate and another rule for those of the other side. */
-    public SSLContext context(@Nullable TrustManager trust) throws GeneralSecurityException {
-        SSLContext created = SSLContext.getInstance("TLS");
-        created.init(
-                new KeyManager[] {keyManager}, trust == null ? new TrustManager[0] : new TrustManager[] {trust}, null);
-        return created;
+    /** Returns a new context with the own certificate and another rule for those of the other side. */
+    public SSLContext context(@Nullable TrustManager trust) {
+        return newContext(keyManager, trust);
+    }
+
+    /** Returns a new context. Without a trust manager, it accepts no certificate. */
+    public static SSLContext newContext(@Nullable KeyManager key, @Nullable TrustManager trust) {
+        try {
+            SSLContext created = SSLContext.getInstance("TLS");
+            created.init(
+                    key == null ? null : new KeyManager[] {key},
+                    trust == null ? new TrustManager[0] : new TrustManager[] {trust},
+                    null);
+            return created;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("This Java platform does not support TLS: " + e.getMessage(), e);
+        }
     }
 
     /** Returns the own certificate with its private key. */
@@ -145,10 +163,23 @@ public final class TlsCredentials {
      * Returns the certificate of the authority that has signed the own chain, if it is known; the newest of several.
      */
     private Optional<X509Certificate> ownAuthority() {
-        X509Certificate last = chain.get(chain.size() - 1);
-        return authorities.stream()
-                .filter(authority -> authority.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
-                .max(Comparator.comparing(X509Certificate::getNotAfter));
+        return ownAuthorities().stream().max(Comparator.comparing(X509Certificate::getNotAfter));
+    }
+
+    private List<X509Certificate> ownAuthorities() {
+        return AuthorityTrust.issuersOf(chain.get(chain.size() - 1), authorities);
+    }
+
+    /** Returns why no connection can succeed with these certificates at this time, or null. */
+    @Nullable
+    String problemAt(Instant now) {
+        return Stream.of(
+                        Validity.problemOfChain(chain, now),
+                        Validity.problemOfAlternatives(ownAuthorities(), now),
+                        Validity.problemOfAlternatives(authorities, now))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the own certificates and those of the authorities, each only once. */

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * existing ones continue.
  *
  * <p>Changed files are used when their content has stayed the same from one check to the next, so that a file is not
- * read while it is being written. If they cannot be used, the previous credentials stay, and the reason is logged.
- * Thread-safe.
+ * read while it is being written. If they cannot be used, or would replace valid certificates by ones that are not
+ * valid at this time, the previous credentials stay, and the reason is logged. Thread-safe.
  */
 public final class WatchedCredentials implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedCredentials.class);
@@ -36,6 +36,9 @@ public final class WatchedCredentials implements AutoCloseable {
 
     /** The files at the last check, whether they could be used or not. */
     private TlsFileContents seen;
+
+    /** The content of the changed files, until its certificates are valid. */
+    private @Nullable TlsCredentials next;
 
     private boolean changed;
     private String lastProblem = "";
@@ -90,22 +93,37 @@ public final class WatchedCredentials implements AutoCloseable {
             if (!found.sameAs(seen)) {
                 seen = found;
                 changed = true;
+                next = null;
             } else if (changed) {
                 changed = false;
-                current = TlsCredentials.of(found);
-                lastProblem = "";
-                warned = null;
-                LOG.info(
-                        "read the changed TLS files for {}; new connections use {}, which is valid until {}",
-                        use,
-                        CertificateText.describe(current.chain().get(0)),
-                        current.earliestExpiry());
-                listeners.forEach(Runnable::run);
+                next = TlsCredentials.of(found);
+            }
+            if (next != null) {
+                useIfValid(next);
             }
             warnOfExpiry();
         } catch (IOException | RuntimeException e) {
             report(String.valueOf(e.getMessage()));
         }
+    }
+
+    private void useIfValid(TlsCredentials found) {
+        Instant now = clock.get();
+        String problem = found.problemAt(now);
+        if (problem != null && current.problemAt(now) == null) {
+            report(problem);
+            return;
+        }
+        current = found;
+        next = null;
+        lastProblem = "";
+        warned = null;
+        LOG.info(
+                "read the changed TLS files for {}; new connections use {}, which is valid until {}",
+                use,
+                CertificateText.describe(found.chain().get(0)),
+                found.earliestExpiry());
+        listeners.forEach(Runnable::run);
     }
 
     private void report(String problem) {

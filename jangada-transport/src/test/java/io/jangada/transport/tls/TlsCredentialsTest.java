@@ -3,6 +3,7 @@ package io.jangada.transport.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.Der;
 import io.jangada.transport.x509.KeyedCertificate;
 import io.jangada.transport.x509.RevocationLists;
@@ -22,6 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,5 +209,36 @@ class TlsCredentialsTest {
                 .isEqualTo(AUTHORITY.certificate().getNotAfter().toInstant());
         assertThat(TlsCredentials.read(folder.write(own, unrelated)).earliestExpiry())
                 .isEqualTo(soon);
+    }
+
+    @Test
+    void anAuthorityIsTrustedOnlyWhileItIsValid() throws Exception {
+        Instant start = Instant.now();
+        KeyedCertificate old = KeyedCertificate.selfSigned(CertificateProfile.authority("Old CA", Duration.ofDays(1)));
+        X509Certificate[] chain = {old.issue(TlsFolder.peer("n2", "n2")).certificate()};
+        AtomicReference<Instant> now = new AtomicReference<>(start);
+        for (Set<X509Certificate> trusted :
+                List.of(Set.of(old.certificate()), Set.of(old.certificate(), AUTHORITY.certificate()))) {
+            AuthorityTrust trust = new AuthorityTrust(trusted, Revocations.NONE, now::get);
+            now.set(start);
+            trust.checkClientTrusted(chain, "UNKNOWN");
+            now.set(start.plus(Duration.ofDays(2)));
+            assertThatThrownBy(() -> trust.checkClientTrusted(chain, "UNKNOWN"))
+                    .hasMessageContainingAll("CN=Old CA", "has expired on");
+            assertThatThrownBy(() -> trust.checkServerTrusted(chain, "UNKNOWN")).hasMessageContaining("has expired on");
+            now.set(start.minus(Duration.ofDays(2)));
+            assertThatThrownBy(() -> trust.checkClientTrusted(chain, "UNKNOWN"))
+                    .hasMessageContaining("is not valid before");
+        }
+    }
+
+    @Test
+    void anExpiredAuthorityDoesNotAffectTheOthers() throws Exception {
+        KeyedCertificate old =
+                KeyedCertificate.selfSigned(CertificateProfile.authority("Test CA", Duration.ofMinutes(-1)));
+        X509ExtendedTrustManager trust = trust(folder.write(OWN, old, AUTHORITY));
+        trust.checkClientTrusted(new X509Certificate[] {OWN.certificate()}, "UNKNOWN");
+        X509Certificate[] former = {old.issue(TlsFolder.peer("n2", "n2")).certificate(), old.certificate()};
+        assertThatThrownBy(() -> trust.checkClientTrusted(former, "UNKNOWN")).hasMessageContaining("has expired on");
     }
 }

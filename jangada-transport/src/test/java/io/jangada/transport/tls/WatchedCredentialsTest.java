@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.transport.LogCapture;
+import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.KeyedCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,5 +104,62 @@ class WatchedCredentialsTest {
         assertThatThrownBy(() -> WatchedCredentials.open("peers", files))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("own.key");
+    }
+
+    private static KeyedCertificate issue(Instant start, Instant end) {
+        return AUTHORITY.issue(TlsFolder.peer("dated", "n1").withValidity(start, end));
+    }
+
+    private static void checkTwice(WatchedCredentials watched) {
+        watched.check();
+        watched.check();
+    }
+
+    @Test
+    void expiredCertificatesDoNotReplaceValidOnes(@TempDir Path path) throws Exception {
+        log.expectErrors();
+        KeyedCertificate first = issue("first");
+        TlsFolder folder = new TlsFolder(path);
+        try (WatchedCredentials watched = WatchedCredentials.open("peers", folder.write(first, AUTHORITY), () -> now)) {
+            TlsCredentials valid = watched.current();
+            folder.write(issue(now.minusSeconds(100), now.minusSeconds(50)), AUTHORITY);
+            checkTwice(watched);
+            checkTwice(watched);
+            assertThat(log.lines()).singleElement().asString().contains("ERROR", "CN=dated", "has expired on");
+            folder.write(
+                    first, KeyedCertificate.selfSigned(CertificateProfile.authority("Old", Duration.ofMinutes(-1))));
+            checkTwice(watched);
+            assertThat(log.lines()).hasSize(2).last().asString().contains("CN=Old", "has expired on");
+            assertThat(watched.current()).isSameAs(valid);
+        }
+    }
+
+    @Test
+    void aCertificateIsUsedFromTheStartOfItsValidity(@TempDir Path path) throws Exception {
+        log.expectErrors();
+        KeyedCertificate first = issue("first");
+        KeyedCertificate next = issue(now.plusSeconds(100), now.plus(Duration.ofDays(100)));
+        TlsFolder folder = new TlsFolder(path);
+        try (WatchedCredentials watched = WatchedCredentials.open("peers", folder.write(first, AUTHORITY), () -> now)) {
+            folder.write(next, AUTHORITY);
+            checkTwice(watched);
+            assertThat(watched.current().chain()).containsExactly(first.certificate());
+            now = now.plusSeconds(101);
+            watched.check();
+            assertThat(watched.current().chain()).containsExactly(next.certificate());
+        }
+    }
+
+    @Test
+    void anExpiredCertificateInUseDoesNotBlockOtherChanges(@TempDir Path path) throws Exception {
+        KeyedCertificate expired = issue(now.minusSeconds(100), now.minusSeconds(50));
+        KeyedCertificate other = TlsFolder.authority("Other CA");
+        TlsFolder folder = new TlsFolder(path);
+        try (WatchedCredentials watched =
+                WatchedCredentials.open("peers", folder.write(expired, AUTHORITY), () -> now)) {
+            folder.write(expired, other);
+            checkTwice(watched);
+            assertThat(watched.current().all()).contains(other.certificate());
+        }
     }
 }
