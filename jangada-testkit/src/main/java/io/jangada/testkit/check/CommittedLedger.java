@@ -82,15 +82,18 @@ public final class CommittedLedger {
         }
     }
 
+    /** The earlier content of damaged disks counts too, so a replaced entry can also have a majority. */
     private static @Nullable Slot agreed(Map<Slot, Set<NodeId>> copies, List<Membership> inForce) {
+        Slot latest = null;
         for (Membership membership : inForce) {
             for (Map.Entry<Slot, Set<NodeId>> copy : copies.entrySet()) {
-                if (Majority.of(membership, copy.getValue())) {
-                    return copy.getKey();
+                Slot slot = copy.getKey();
+                if ((latest == null || slot.term() > latest.term()) && Majority.of(membership, copy.getValue())) {
+                    latest = slot;
                 }
             }
         }
-        return null;
+        return latest;
     }
 
     /** Checks that a node truncates no committed entry of its log. */
