@@ -20,16 +20,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>After a restart or a restored snapshot, each lease has its whole time again.
- *   <li>While the process stands still, no time passes.
+ *   <li>One second after the last {@linkplain #tick tick}, the time stops. When it continues, the owners get three
+ *       seconds to renew their leases.
  *   <li>The leader proposes to revoke an expired lease. The proposal names the last renewal that the leader has seen
  *       and has no effect after a later one.
  * </ul>
  *
- * <p>Call {@link #expired} or {@link #tick} at least each second. Thread-safe.
+ * <p>Call {@link #expired} or {@link #tick} at least each second while renewals can be served. Thread-safe.
  */
 public final class LeaseTimes {
     /** The time after which a proposal to revoke a lease counts as lost. */
     private static final long RETRY_NANOS = 3_000_000_000L;
+
+    /** The time for renewals after the clock has stopped. */
+    private static final long GRACE_NANOS = 3_000_000_000L;
+
+    /** A lease that ended so long ago is not postponed again. Otherwise, repeated elections would keep it alive. */
+    private static final long MAX_OVERDUE_NANOS = 12_000_000_000L;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -39,13 +46,15 @@ public final class LeaseTimes {
     private final TreeSet<Countdown> queue =
             new TreeSet<>(Comparator.comparingLong(Countdown::queuedUntil).thenComparingLong(Countdown::id));
 
-    private long noneExpiresBefore;
+    private long postponedUntil;
+    /** Until {@code postponedUntil}, only leases that ended up to this time expire. */
+    private long overdueUntil;
+
     private long queueChanges;
 
     /** Creates an empty collection with a source of nanoseconds that never goes back. */
     public LeaseTimes(LongSupplier nanoClock) {
         this.clock = new LeaseClock(nanoClock);
-        this.noneExpiresBefore = clock.nanos();
     }
 
     /** The remaining time of one lease. */
@@ -140,29 +149,32 @@ public final class LeaseTimes {
     }
 
     /**
-     * Lets no lease expire for at least this time. Call this when this node becomes the leader: during the election, no
-     * owner could renew a lease.
+     * Lets no lease expire for at least this time, unless it ended more than 12 seconds ago. Call this when this node
+     * becomes the leader: during the election, no owner could renew a lease.
      */
     public synchronized void postpone(long nanos) {
-        noneExpiresBefore = Math.max(noneExpiresBefore, clock.nanos() + nanos);
+        long now = clock.nanos();
+        postponedUntil = Math.max(postponedUntil, now + nanos);
+        overdueUntil = now - MAX_OVERDUE_NANOS;
     }
 
-    /** Lets the time pass on a node that does not lead. */
+    /** Lets the time pass for another second. */
     public synchronized void tick() {
-        clock.nanos();
+        if (clock.tick()) {
+            postpone(GRACE_NANOS);
+        }
     }
 
     /** Returns requests to revoke expired leases, for the leader to propose. They repeat after three seconds. */
     public synchronized List<LeaseRevokeRequest> expired(int limit) {
+        tick();
         long now = clock.nanos();
+        long due = now < postponedUntil ? overdueUntil : now;
         List<LeaseRevokeRequest> expired = new ArrayList<>();
-        if (now < noneExpiresBefore) {
-            return expired;
-        }
-        while (expired.size() < limit && !queue.isEmpty() && queue.first().queuedUntil <= now) {
+        while (expired.size() < limit && !queue.isEmpty() && queue.first().queuedUntil <= due) {
             Countdown first = queue.first();
             queue.remove(first);
-            if (first.end <= now) {
+            if (first.end <= due) {
                 expired.add(new LeaseRevokeRequest(first.lease.id(), first.lease.renewedAt()));
                 first.queuedUntil = now + RETRY_NANOS;
             } else {

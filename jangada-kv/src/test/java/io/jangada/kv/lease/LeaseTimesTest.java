@@ -97,6 +97,14 @@ class LeaseTimesTest {
     }
 
     @Test
+    void anIdThatIsGrantedAgainInOneBatchHasItsNewTime() {
+        times.changed(new Lease(1, 500, 10));
+        times.changed(new Lease(1, 5, 12));
+        pass(5 * SECOND);
+        assertThat(expired()).containsExactly(new LeaseRevokeRequest(1, 12));
+    }
+
+    @Test
     void aNewStateGivesEachLeaseItsWholeTime() {
         times.changed(new Lease(1, 5, 10));
         times.changed(new Lease(2, 5, 11));

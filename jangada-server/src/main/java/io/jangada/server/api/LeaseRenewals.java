@@ -13,14 +13,24 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the leases of many clients with few commands. One command at a time is in progress; renewals that arrive
- * meanwhile share the next one. Thread-safe.
+ * Renews the leases of many clients with few commands. Renewals that arrive while a command is in progress share the
+ * next one. Thread-safe.
  */
 final class LeaseRenewals {
     private static final int MAX_PER_COMMAND = 10_000;
+
+    /**
+     * The longest time for which a command delays the next one. Renewals must reach the leader's log also while this
+     * member cannot apply them.
+     */
+    private static final long MAX_WAIT_MILLIS = 50;
+
+    private static final long REPEAT_MILLIS = 500;
 
     private final RequestGateway<KvResponse> gateway;
     private final Duration timeout;
@@ -59,16 +69,41 @@ final class LeaseRenewals {
             return;
         }
         List<Long> ids = new ArrayList<>(batch.keySet());
+        AtomicBoolean followed = new AtomicBoolean();
+        Runnable sendNext = () -> {
+            if (!followed.getAndSet(true)) {
+                send(timer);
+            }
+        };
         // The first stage turns an exception of the others into a failure, after which the next command can follow.
         Future<?> unused = CompletableFuture.completedFuture(new LeaseRenewRequest(ids))
-                .thenCompose(renew ->
-                        gateway.propose(KvCommands.encode(renew), System.nanoTime() + timeout.toNanos(), timer))
+                .thenCompose(renew -> {
+                    Future<?> ignored = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+                    return propose(KvCommands.encode(renew), timer);
+                })
                 .whenComplete((response, failure) -> {
                     for (int i = 0; i < ids.size(); i++) {
                         complete(batch.get(ids.get(i)), i, response, failure);
                     }
-                    send(timer);
+                    sendNext.run();
                 });
+    }
+
+    /**
+     * Proposes a command, and repeats it until it is applied or late. If this member applies entries more slowly than
+     * the leader, the leases would otherwise expire while their owners wait for the response.
+     */
+    private CompletableFuture<KvResponse> propose(byte[] command, ScheduledExecutorService timer) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        CompletableFuture<KvResponse> response = gateway.proposeUrgently(command, deadlineNanos, timer);
+        Future<?> repetition = timer.scheduleWithFixedDelay(
+                () -> {
+                    Future<?> unused = gateway.proposeUrgently(command, deadlineNanos, timer);
+                },
+                REPEAT_MILLIS,
+                REPEAT_MILLIS,
+                TimeUnit.MILLISECONDS);
+        return response.whenComplete((value, failure) -> repetition.cancel(false));
     }
 
     private static void complete(
@@ -88,7 +123,7 @@ final class LeaseRenewals {
         }
     }
 
-    /** Returns the renewals of the next command. If there are none, none is in progress from now on. */
+    /** Returns the renewals of the next command. If there are none, the next renewal is sent at once. */
     private synchronized Map<Long, CompletableFuture<Renewal>> take() {
         Map<Long, CompletableFuture<Renewal>> batch = new LinkedHashMap<>();
         Iterator<Map.Entry<Long, CompletableFuture<Renewal>>> entries =

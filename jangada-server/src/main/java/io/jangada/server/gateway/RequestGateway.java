@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>During an election, requests wait until their deadline.
- *   <li>A command with an unknown outcome is never repeated.
+ *   <li>A command with an unknown outcome is never repeated, unless it is {@linkplain #proposeUrgently urgent}.
  *   <li>The number of requests in progress is limited.
  *   <li>Futures fail with {@link ServerException}. They complete on threads of the node or of the timer, so do not
  *       block in their callbacks.
@@ -51,6 +51,17 @@ public final class RequestGateway<R> {
             return CompletableFuture.failedFuture(new ServerException(ServerError.TOO_MANY_REQUESTS));
         }
         return admit(() -> node.propose(command), deadlineNanos, timer);
+    }
+
+    /**
+     * Replicates a command that clients must not be able to crowd out. The limits of this class do not apply, so the
+     * caller must limit the number of such commands. The command is repeated if the node is overloaded or the outcome
+     * is unknown, so it must be idempotent.
+     */
+    public CompletableFuture<R> proposeUrgently(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
+        return new RetryingRequest<>(() -> node.propose(command), watch, timer, deadlineNanos)
+                .idempotent()
+                .start(deadlines);
     }
 
     /** Returns a future that completes when this node's store is recent enough for a linearizable read. */

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one request to the node and retries it until its deadline, as long as a retry is safe.
  *
- * <p>A request is retried only if it certainly had no effect. If no leader is known, the retry waits for a change of
- * the node's status. If the known leader has rejected the request, it is also retried after a short pause, because this
- * node may learn late about a change on the leader.
+ * <p>A request is retried only if it certainly had no effect or is idempotent. If no leader is known, the retry waits
+ * for a change of the node's status. If the known leader has rejected the request, it is also retried after a short
+ * pause, because this node may learn late about a change on the leader.
  */
 final class RetryingRequest<T> {
     private static final long PAUSE_MILLIS = 20;
@@ -38,6 +38,7 @@ final class RetryingRequest<T> {
     private final long deadlineNanos;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Runnable retry = this::tryOnce;
+    private boolean idempotent;
     private volatile boolean inFlight;
     private volatile @Nullable Throwable refused;
 
@@ -50,6 +51,12 @@ final class RetryingRequest<T> {
         this.watch = watch;
         this.timer = timer;
         this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Retries also after an overload or an unknown outcome. Call this before {@link #start}. */
+    RetryingRequest<T> idempotent() {
+        idempotent = true;
+        return this;
     }
 
     CompletableFuture<T> start(Deadlines deadlines) {
@@ -91,9 +98,11 @@ final class RetryingRequest<T> {
             } else if (!result.isDone()) {
                 watch.onChangeSince(seen, retry);
             }
-        } else if (isPassing(failure)) {
+        } else if (isPassing(failure)
+                || (idempotent
+                        && (failure instanceof OverloadedException || failure instanceof OutcomeUnknownException))) {
             inFlight = false;
-            refused = failure;
+            refused = translate(failure);
             Future<?> unused = timer.schedule(retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             result.completeExceptionally(translate(failure));

@@ -5,7 +5,6 @@ import io.jangada.core.config.Timing;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.KvResponse;
-import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.server.gateway.RequestGateway;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -36,9 +35,9 @@ final class LeaseExpiry {
     }
 
     void check() {
-        for (LeaseRevokeRequest revoke : expired.next()) {
-            // A failed proposal is repeated after a pause.
-            Future<?> unused = gateway.propose(KvCommands.encode(revoke), System.nanoTime() + LIMIT.toNanos(), timer);
-        }
+        expired.check(revoke -> {
+            Future<?> unused =
+                    gateway.proposeUrgently(KvCommands.encode(revoke), System.nanoTime() + LIMIT.toNanos(), timer);
+        });
     }
 }

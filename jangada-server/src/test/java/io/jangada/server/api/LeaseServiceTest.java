@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.KVGrpc;
@@ -22,6 +24,7 @@ import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.kv.model.Lease;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -143,9 +146,39 @@ class LeaseServiceTest {
 
     @Test
     void aFailedRenewalEndsTheStreamWithTheCause() throws InterruptedException {
-        port.node().failNext(new OverloadedException("full"));
+        port.node().failNext(new NodeClosedException("closed"));
         renew(7);
-        assertThat(renewed.end()).isEqualTo("RESOURCE_EXHAUSTED etcdserver: too many requests");
+        assertThat(renewed.end()).isEqualTo("UNAVAILABLE etcdserver: server stopped");
+    }
+
+    @Test
+    void aRenewalOutlastsOverloadAndAChangeOfTheLeader() throws InterruptedException {
+        grant(7, 30);
+        port.node().lagBehind(10_000);
+        port.node().failNext(new OverloadedException("full"));
+        port.node().failNext(new OutcomeUnknownException("the leader has failed"));
+        renew(7);
+        assertThat(renewed.next().getTTL()).isEqualTo(30);
+    }
+
+    @Test
+    void aRenewalDoesNotWaitUntilThePreviousOneIsApplied() throws InterruptedException {
+        grant(8, 30);
+        port.node().hangNext();
+        renew(7);
+        renew(8);
+        assertThat(renewed.next().getID()).isEqualTo(8);
+    }
+
+    /** The member never applies the first command, so only a repetition can renew the lease. */
+    @Test
+    void aRenewalIsRepeatedWhileItsOwnerWaits() throws InterruptedException {
+        grant(7, 30);
+        Lease granted = port.store().leases().find(7);
+        port.node().hangNext();
+        renew(7);
+        assertThat(renewed.end()).isEqualTo("UNAVAILABLE etcdserver: request timed out");
+        assertThat(port.store().leases().find(7)).isNotNull().isNotEqualTo(granted);
     }
 
     /** Older members would stop at a command for leases. */

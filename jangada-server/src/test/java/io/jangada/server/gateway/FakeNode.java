@@ -50,6 +50,7 @@ public final class FakeNode<R> implements RaftNode<R> {
     private long term = 3;
     private long index;
     private long applyLag;
+    private long unapplied;
     private int calls;
     private MembershipAt membership;
     private List<PeerProgress> progress = List.of();
@@ -113,6 +114,11 @@ public final class FakeNode<R> implements RaftNode<R> {
         applyLag = entries;
     }
 
+    /** Sets how many entries at the end of the log are neither committed nor applied. */
+    public synchronized void holdBack(long entries) {
+        unapplied = entries;
+    }
+
     /** Sets the status of the disk. */
     public synchronized void standOn(DiskStatus now) {
         disk = new Disk(now, disk.damage());
@@ -169,7 +175,7 @@ public final class FakeNode<R> implements RaftNode<R> {
     public synchronized NodeStatus status() {
         RoleName role = leader.equals(self) ? RoleName.LEADER : RoleName.FOLLOWER;
         RaftStatus raft = new RaftStatus(
-                self, role, term, leader, 1, index, index, index + applyLag, 0, membership, disk.damage());
+                self, role, term, leader, 1, index + unapplied, index, index + applyLag, 0, membership, disk.damage());
         return new NodeStatus(health, raft, index, failure, disk.status());
     }
 

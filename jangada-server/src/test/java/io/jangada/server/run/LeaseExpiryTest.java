@@ -11,9 +11,11 @@ import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.LeaseRenewRequest;
+import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.server.gateway.FakeNode;
 import io.jangada.server.gateway.LeaderWatch;
 import io.jangada.server.gateway.RequestGateway;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -83,6 +85,81 @@ class LeaseExpiryTest {
         pass(2);
         assertThat(store.leases().ids()).containsExactly(7L);
         pass(4);
+        assertThat(store.leases().ids()).isEmpty();
+    }
+
+    @Test
+    void theTimeWithoutALeaderDoesNotCount() {
+        pass(2);
+        node.lead(NodeId.NONE, 3);
+        pass(60);
+        node.lead(SELF, 4);
+        assertEndsAfter(7);
+    }
+
+    @Test
+    void theTimeOfALongCommandOrAStalledDiskDoesNotCount() {
+        pass(2);
+        node.holdBack(1);
+        for (int i = 0; i < 60; i++) {
+            pass(1);
+            assertThat(store.leases().remainingSeconds(7)).isGreaterThanOrEqualTo(6);
+        }
+        node.holdBack(0);
+        assertEndsAfter(7);
+    }
+
+    @Test
+    void theOwnerGetsThreeSecondsAfterAPauseOfTheProcess() {
+        pass(9);
+        nanos += 60_000_000_000L;
+        assertEndsAfter(4);
+    }
+
+    @Test
+    void aLeaderRevokesNothingUntilAMajorityConfirmsIt() {
+        pass(9);
+        List<LeaseRevokeRequest> proposed = new ArrayList<>();
+        ExpiredLeases expired = new ExpiredLeases(node, store.leases(), Timing.ofMillis(1, 10, 20));
+        node.hangNext();
+        for (int i = 0; i < 4; i++) {
+            nanos += 500_000_000;
+            expired.check(proposed::add);
+        }
+        assertThat(store.leases().remainingSeconds(7)).isZero();
+        assertThat(proposed).isEmpty();
+        for (int i = 0; i < 4; i++) {
+            nanos += 500_000_000;
+            expired.check(proposed::add);
+        }
+        assertThat(proposed).hasSize(1);
+    }
+
+    @Test
+    void aLeaseEndsUnderRepeatedElections() {
+        for (int term = 4; term < 4 + 12; term++) {
+            node.lead(SELF, term);
+            pass(2);
+        }
+        assertThat(store.leases().ids()).isEmpty();
+    }
+
+    /** Each entry is applied two seconds after it was appended, and the gateway rejects the commands of clients. */
+    @Test
+    void aLeaseEndsUnderConstantOverload() {
+        node.lagBehind(10_000);
+        node.holdBack(1);
+        for (int i = 0; i < 25; i++) {
+            node.propose(KvCommands.encode(new LeaseRenewRequest(List.of(8L)))).join();
+            pass(2);
+        }
+        assertThat(store.leases().ids()).isEmpty();
+    }
+
+    private void assertEndsAfter(int seconds) {
+        pass(seconds - 1);
+        assertThat(store.leases().ids()).containsExactly(7L);
+        pass(2);
         assertThat(store.leases().ids()).isEmpty();
     }
 

@@ -90,7 +90,7 @@ final class KvMember implements SimProcess {
         }
         if (nowNanos >= nextCheckNanos) {
             nextCheckNanos = nowNanos + PAUSE_NANOS;
-            expired.next().forEach(revoke -> {
+            expired.check(revoke -> {
                 Future<?> unused = propose(revoke);
             });
         }
