@@ -8,5 +8,13 @@ module io.jangada.api {
 
     exports io.jangada.api;
     exports io.jangada.api.error;
+    exports io.jangada.api.internal to
+            io.jangada,
+            io.jangada.kv,
+            io.jangada.node,
+            io.jangada.remote,
+            io.jangada.server,
+            io.jangada.storage,
+            io.jangada.transport;
     exports io.jangada.api.spi;
 }

@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.storage.disk.RealDisk;
@@ -30,7 +31,11 @@ sealed interface HostFolder {
                 throw new IOException("Cannot use " + path + " for a host: it contains '" + names.get(0)
                         + "', but no folder 'host'. Use an empty folder, or the complete folder of this host");
             }
-            return RealDisk.open(path.resolve("host"));
+            Disk catalog = RealDisk.open(path.resolve("host"));
+            // The log of each group reports if its files stay readable.
+            PrivateFiles.restrictFolder(path, List.of("host", "groups")::contains);
+            PrivateFiles.restrictFolder(path.resolve("host"), name -> true);
+            return catalog;
         }
 
         @Override

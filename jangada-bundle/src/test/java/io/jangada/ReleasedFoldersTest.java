@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,7 @@ class ReleasedFoldersTest {
             try (RaftNode<String> alone = start(id, lines)) {
                 assertThat(alone.read(ReadLevel.LOCAL, lines::all).join()).containsExactly("a", "b", "next");
             }
+            assertPrivate(folder.resolve("n" + id));
         }
     }
 
@@ -86,6 +89,18 @@ class ReleasedFoldersTest {
                         .requestTimeout(PATIENCE)
                         .start();
                 assertThat(node.read(lines::all).join()).containsExactly("c");
+            }
+        }
+        assertPrivate(folder.resolve("host"));
+    }
+
+    /** Released versions created folders that all users could read. */
+    private static void assertPrivate(Path tree) throws IOException {
+        try (Stream<Path> paths = Files.walk(tree)) {
+            for (Path path : paths.toList()) {
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                        .as("%s", path)
+                        .isEqualTo(Files.isDirectory(path) ? "rwx------" : "rw-------");
             }
         }
     }

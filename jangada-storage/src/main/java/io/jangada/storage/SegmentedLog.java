@@ -100,6 +100,7 @@ public final class SegmentedLog implements Storage {
         SegmentAllocator allocator = new SegmentAllocator(
                 disk, segmentBytes, SpaceMonitor.withMargin(options.reserveBytes()), spares, options.preparer());
         FolderIdentity folder = LogFolder.open(disk, identity.toOwner(), options.folderIds(), allocator);
+        LogFolder.makePrivate(disk);
         spares.load();
         RecoveredLog recovered = new Recovery(disk, folder, allocator).run();
         SegmentRemover remover = new SegmentRemover(disk, options.preparer(), spares, recovered.otherSegments());

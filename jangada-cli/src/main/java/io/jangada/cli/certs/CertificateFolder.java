@@ -1,5 +1,6 @@
 package io.jangada.cli.certs;
 
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.x509.CertificateProfile;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -87,14 +87,7 @@ public final class CertificateFolder {
 
     /** Writes a file that only its owner can read. */
     private void writeSecret(Path path, String text) throws IOException {
-        boolean posix = folder.getFileSystem().supportedFileAttributeViews().contains("posix");
-        Path part = posix
-                ? Files.createTempFile(
-                        folder,
-                        "new",
-                        KEY,
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
-                : Files.createTempFile(folder, "new", KEY);
+        Path part = Files.createTempFile(folder, "new", KEY, PrivateFiles.fileAttributes(path));
         Files.writeString(part, text);
         Files.move(part, path, StandardCopyOption.REPLACE_EXISTING);
     }

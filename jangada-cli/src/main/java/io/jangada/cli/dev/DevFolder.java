@@ -1,7 +1,9 @@
 package io.jangada.cli.dev;
 
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.run.StartException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,8 +41,11 @@ final class DevFolder {
                     deleteContent();
                 }
             }
-            Files.createDirectories(folder);
-            Files.writeString(folder.resolve(MARKER), MARKER_TEXT);
+            PrivateFiles.createFolders(folder);
+            if (!Files.exists(folder.resolve(MARKER))) {
+                PrivateFiles.write(folder.resolve(MARKER), MARKER_TEXT.getBytes(StandardCharsets.UTF_8));
+            }
+            PrivateFiles.restrictFolder(folder, name -> true);
         } catch (IOException e) {
             throw new StartException(
                     "Cannot use the folder " + folder + ": " + e + ". Choose another one with --data-dir.", e);

@@ -1,5 +1,8 @@
 package io.jangada.cli.dev;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.command.NodeEvent;
 import io.jangada.server.config.EnvironmentSource;
 import java.io.BufferedReader;
@@ -34,7 +37,7 @@ final class NodeProcess {
 
     /** Starts the process. A separate thread passes its events to the consumer, in order. */
     static NodeProcess start(DevLayout layout, DevLayout.Node node, Consumer<NodeEvent> events) throws IOException {
-        Files.createDirectories(node.log().toAbsolutePath().getParent());
+        PrivateFiles.createFolders(requireNonNull(node.log().toAbsolutePath().getParent()));
         rotate(node.log());
         List<String> command = new ArrayList<>(JavaCommand.server());
         command.addAll(layout.flags(node));

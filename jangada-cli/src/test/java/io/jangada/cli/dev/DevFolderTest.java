@@ -7,6 +7,7 @@ import io.jangada.server.run.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,16 @@ class DevFolderTest {
         new DevFolder(folder).prepare(true);
         try (Stream<Path> left = Files.list(folder)) {
             assertThat(left).containsExactly(folder.resolve("JANGADA-DEV"));
+        }
+    }
+
+    @Test
+    void theFolderIsPrivate() throws IOException {
+        Path folder = temp.resolve("jangada-data");
+        for (int run = 0; run < 2; run++) {
+            new DevFolder(folder).prepare(false);
+            assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.jangada.kv.engine;
 
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -104,12 +105,14 @@ final class RocksCapture implements Engine.Capture {
         } else if (name.startsWith(MANIFEST)) {
             // RocksDB appends to this file meanwhile. Only the beginning describes the captured tables.
             try (InputStream in = Files.newInputStream(source)) {
-                Files.write(target, in.readNBytes(Math.toIntExact(manifestBytes)));
+                PrivateFiles.write(target, in.readNBytes(Math.toIntExact(manifestBytes)));
             }
-            Files.write(gathered.resolve(CURRENT), (name + "\n").getBytes(StandardCharsets.US_ASCII));
+            PrivateFiles.write(gathered.resolve(CURRENT), (name + "\n").getBytes(StandardCharsets.US_ASCII));
         } else if (!name.equals(CURRENT)) {
             Files.copy(source, target);
         }
+        // A snapshot links to this file. RocksDB has created it with the umask of the process.
+        PrivateFiles.restrict(target);
         return target;
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.kv.engine;
 
+import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,9 +39,12 @@ final class RocksDatabase implements AutoCloseable {
 
     static RocksDatabase open(StoreFolder home, long number) throws IOException {
         Path folder = home.database(number);
+        PrivateFiles.createFolders(folder);
         RocksTuning tuning = new RocksTuning();
         try {
-            return new RocksDatabase(home, number, tuning, RocksDB.open(tuning.options(), folder.toString()));
+            RocksDB db = RocksDB.open(tuning.options(), folder.toString());
+            home.restrictFiles(number);
+            return new RocksDatabase(home, number, tuning, db);
         } catch (RocksDBException e) {
             tuning.close();
             throw isDamage(e)
@@ -166,6 +170,7 @@ final class RocksDatabase implements AutoCloseable {
             db.close();
             unlogged.close();
             tuning.close();
+            home.restrictFiles(number);
         }
     }
 }

@@ -1,9 +1,13 @@
 package io.jangada.kv.engine;
 
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -42,6 +46,9 @@ record StoreFolder(Path folder) {
     /** The name of the file that marks a damaged database, and the prefix of a database that was set aside. */
     private static final String DAMAGED = "damaged";
 
+    private static final String OWN_NAMES =
+            String.join("|", NUMBERED, RESTORING, CAPTURED, LIBRARY + ".*", DAMAGED + "(-" + NUMBERED + ".*)?");
+
     /** Opens the folder and creates it if necessary. */
     static StoreFolder open(Path folder) throws IOException {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
@@ -49,11 +56,12 @@ record StoreFolder(Path folder) {
                     + " of the key-value store: a file has this name. Move that file away,"
                     + " or choose another folder");
         }
-        Files.createDirectories(folder);
+        PrivateFiles.createFolders(folder);
         if (!Files.isWritable(folder)) {
             throw new IOException("cannot write to the folder " + folder
                     + " of the key-value store. Give this user write permission, or choose another folder");
         }
+        PrivateFiles.restrictFolder(folder, name -> name.matches(OWN_NAMES));
         return new StoreFolder(folder);
     }
 
@@ -62,6 +70,19 @@ record StoreFolder(Path folder) {
         String digits = Long.toString(number);
         String name = PREFIX + "0".repeat(Math.max(0, 8 - digits.length())) + digits;
         return folder.resolve(number == UNFINISHED ? RESTORING : name);
+    }
+
+    /**
+     * Gives the files of a database mode 600. RocksDB creates them with the umask of the process, and its Java API
+     * cannot change that. Until this call, the mode of their folder protects them.
+     */
+    void restrictFiles(long number) {
+        try (Stream<Path> files = Files.list(database(number))) {
+            files.forEach(PrivateFiles::restrict);
+        } catch (IOException | UncheckedIOException e) {
+            // The mode of the folder still protects them.
+            return;
+        }
     }
 
     /** Returns the highest number of a database; 1 in an empty folder. */
@@ -94,7 +115,8 @@ record StoreFolder(Path folder) {
     /** Records for the next start that this database is damaged. */
     void markDamaged(long number, String reason) throws IOException {
         Path mark = folder.resolve(DAMAGED);
-        Files.writeString(mark, database(number).getFileName() + "\n" + reason + "\n");
+        PrivateFiles.write(
+                mark, (database(number).getFileName() + "\n" + reason + "\n").getBytes(StandardCharsets.UTF_8));
         sync(mark, StandardOpenOption.WRITE);
         sync(folder, StandardOpenOption.READ);
     }
@@ -159,7 +181,7 @@ record StoreFolder(Path folder) {
     /** Creates an empty folder for the files of a snapshot. */
     Path emptyCapture() throws IOException {
         remove(captureFolder());
-        return Files.createDirectory(captureFolder());
+        return PrivateFiles.createFolder(captureFolder());
     }
 
     /**
@@ -171,7 +193,7 @@ record StoreFolder(Path folder) {
 
     /** Creates the unfinished database from these files, durably. */
     void fill(List<StateFile> files) throws IOException {
-        Path target = Files.createDirectory(database(UNFINISHED));
+        Path target = PrivateFiles.createFolder(database(UNFINISHED));
         for (StateFile file : files) {
             Path copy = target.resolve(file.name());
             if (file.name().endsWith(TABLE)) {
@@ -210,8 +232,9 @@ record StoreFolder(Path folder) {
     }
 
     private static void copy(StateFile file, Path target) throws IOException {
-        try (InputStream in = file.open()) {
-            Files.copy(in, target);
+        try (InputStream in = file.open();
+                OutputStream out = PrivateFiles.replace(target)) {
+            in.transferTo(out);
         }
     }
 

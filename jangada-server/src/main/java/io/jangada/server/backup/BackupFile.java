@@ -1,5 +1,6 @@
 package io.jangada.server.backup;
 
+import io.jangada.api.internal.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,10 +10,12 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A backup file. It gets its final name only when it is complete; until then {@code .part} is appended to the name. */
@@ -45,6 +48,8 @@ public final class BackupFile {
         try (FileChannel channel = open()) {
             try {
                 lock(channel);
+                // The file may remain from an interrupted backup of an old version.
+                PrivateFiles.restrict(part);
                 channel.truncate(0);
                 BackupInfo info = copy(source, channel);
                 channel.force(true);
@@ -69,7 +74,10 @@ public final class BackupFile {
 
     private FileChannel open() throws IOException {
         try {
-            return FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            return FileChannel.open(
+                    part,
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                    PrivateFiles.fileAttributes(part));
         } catch (NoSuchFileException e) {
             throw new IOException(
                     "cannot save the backup: the folder " + part.getParent() + " does not exist. Create it first", e);

@@ -3,6 +3,7 @@ package io.jangada.server.member;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
@@ -119,7 +120,7 @@ public final class IdentityFile {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         String lastLine = CHECKSUM + checksum(content, content.length) + "\n";
         Path staged = file.resolveSibling(FILE + ".tmp");
-        Files.writeString(staged, text + lastLine);
+        PrivateFiles.write(staged, (text + lastLine).getBytes(StandardCharsets.UTF_8));
         sync(staged, StandardOpenOption.WRITE);
         Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
         sync(requireNonNull(file.toAbsolutePath().getParent()), StandardOpenOption.READ);

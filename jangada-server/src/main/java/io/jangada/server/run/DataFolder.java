@@ -1,5 +1,6 @@
 package io.jangada.server.run;
 
+import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,8 @@ final class DataFolder implements AutoCloseable {
             "raft/raft.db", "Consul, Nomad or Vault",
             "version-2", "ZooKeeper");
 
+    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|raft|kv";
+
     private final Path path;
     private final FileChannel lockFile;
 
@@ -34,10 +38,16 @@ final class DataFolder implements AutoCloseable {
         requireNoOtherProduct(path);
         FileChannel channel = null;
         try {
-            Files.createDirectories(path);
-            channel = FileChannel.open(path.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            PrivateFiles.createFolders(path);
+            Path lockFile = path.resolve("LOCK");
+            channel = FileChannel.open(
+                    lockFile,
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                    PrivateFiles.fileAttributes(lockFile));
             FileLock lock = channel.tryLock();
             if (lock != null) {
+                // The log reports if its files stay readable.
+                PrivateFiles.restrictFolder(path, name -> name.matches(OWN_NAMES));
                 return new DataFolder(path, channel);
             }
             channel.close();

@@ -1,6 +1,7 @@
 package io.jangada.server.run;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.LogBase;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.backup.BackupHeader;
@@ -110,7 +111,7 @@ public final class Restoration {
 
     private Restored into(DataFolder folder) throws IOException {
         Path staging = folder.path().resolve(STAGING);
-        Files.createDirectory(staging);
+        PrivateFiles.createFolder(staging);
         Path log = staging.resolve("raft");
         Identity[] identity = new Identity[1];
         BackupInfo info = backup.restore((header, content) -> {

@@ -1,5 +1,6 @@
 package io.jangada.storage.disk;
 
+import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A folder in the file system. Its operations and files ignore interrupts, and keep the interrupt status. */
+/**
+ * A folder in the file system. Its operations and files ignore interrupts, and keep the interrupt status. New folders
+ * have mode 700 and new files mode 600, if the file system has POSIX permissions.
+ */
 public final class RealDisk implements Disk {
     static final boolean WINDOWS =
             System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
@@ -45,7 +49,7 @@ public final class RealDisk implements Disk {
             create(parent);
         }
         try {
-            Files.createDirectories(folder);
+            PrivateFiles.createFolders(folder);
         } catch (IOException e) {
             throw failure("create folder", folder, e);
         }

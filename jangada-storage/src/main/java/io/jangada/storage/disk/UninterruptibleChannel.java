@@ -1,5 +1,6 @@
 package io.jangada.storage.disk;
 
+import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,8 +36,8 @@ final class UninterruptibleChannel implements Closeable {
     }
 
     static UninterruptibleChannel open(Path path, OpenOption... options) throws IOException {
-        return new UninterruptibleChannel(
-                AsynchronousFileChannel.open(path, Set.copyOf(Arrays.asList(options)), TRANSFERS));
+        return new UninterruptibleChannel(AsynchronousFileChannel.open(
+                path, Set.copyOf(Arrays.asList(options)), TRANSFERS, PrivateFiles.fileAttributes(path)));
     }
 
     long size() throws IOException {

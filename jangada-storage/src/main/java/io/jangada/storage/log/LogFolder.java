@@ -1,5 +1,6 @@
 package io.jangada.storage.log;
 
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.Promised;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
@@ -15,8 +16,11 @@ import io.jangada.storage.segment.SegmentAllocator;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Locks, checks and initializes the folder of a log.
@@ -26,6 +30,8 @@ import java.util.function.LongSupplier;
  * the next start repeats it.
  */
 public final class LogFolder {
+    private static final Logger LOG = LoggerFactory.getLogger(LogFolder.class);
+
     private LogFolder() {}
 
     /**
@@ -53,6 +59,16 @@ public final class LogFolder {
                     "Mount it for writing or correct its permissions, or give this node another folder.");
             refused.initCause(e);
             throw refused;
+        }
+    }
+
+    /** Removes the permissions of other users from a folder that was prepared, copied or written by an old version. */
+    public static void makePrivate(Disk disk) {
+        Path folder = disk.path(FileNames.IDENTITY).map(Path::getParent).orElse(null);
+        if (folder != null
+                && !PrivateFiles.restrictFolder(
+                        folder, name -> FileNames.foreignIn(List.of(name)).isEmpty())) {
+            LOG.warn("other users may be able to read the log in {}. Restrict it: chmod -R go= {}", folder, folder);
         }
     }
 
