@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * version.
  */
 interface Versions extends AutoCloseable {
+    /** The number of versions of a key that are tried before its history is scanned. */
+    int MAX_STEPS_BACK = 4;
 
     boolean next();
 
@@ -39,12 +41,19 @@ interface Versions extends AutoCloseable {
 
     /** Opens the version of one key at an earlier moment. */
     static Versions single(Keyspace keyspace, Bytes key, Moment moment) {
-        byte[] version = keyspace.get(RecordKeys.current(key));
-        if (version == null || Version.mod(version) >= moment.revision()) {
-            byte[] replaced = HistoryLayout.of(keyspace)
-                    .firstReplaced(keyspace, key, moment.revision(), moment.sub(), Long.MAX_VALUE);
-            version = replaced == null ? version : replaced;
+        byte[] current = keyspace.get(RecordKeys.current(key));
+        HistoryLayout history = HistoryLayout.of(keyspace);
+        byte[] version = current;
+        // Most changes are the first of their revision. Then the previous version is found without a scan.
+        for (int steps = 0; version != null && steps < MAX_STEPS_BACK; steps++) {
+            if (Version.mod(version) < moment.revision()) {
+                return new SingleVersion(key, version);
+            }
+            boolean later = Version.mod(version) > moment.revision() || moment.sub() == 0;
+            version = later ? keyspace.get(history.recordKey(key, Version.mod(version), 0)) : null;
         }
+        byte[] replaced = history.firstReplaced(keyspace, key, moment.revision(), moment.sub(), Long.MAX_VALUE);
+        version = replaced == null ? current : replaced;
         return new SingleVersion(key, version != null && moment.contains(key, version) ? version : null);
     }
 
