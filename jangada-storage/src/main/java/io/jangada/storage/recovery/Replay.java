@@ -210,6 +210,10 @@ final class Replay {
      * valid.
      */
     void jump(RecordHeader header) {
+        if (header.after().baseIndex() < index.baseIndex()) {
+            // A reset to an earlier base removes acknowledged entries. Its lost body has said so; the header does not.
+            promised = new Promised(acknowledgedEnd(), later(promised.possible(), acknowledgedEnd()));
+        }
         certainBeforeLoss = later(certainBeforeLoss, promised.certain());
         jump(header.after(), header.lastSequence(), header.has(RecordHeader.SALVAGE));
     }

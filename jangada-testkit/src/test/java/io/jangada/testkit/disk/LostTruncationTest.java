@@ -1,11 +1,13 @@
 package io.jangada.testkit.disk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.LogState;
+import io.jangada.core.model.Promised;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.SegmentedLog;
 import java.io.IOException;
@@ -86,6 +88,74 @@ class LostTruncationTest {
             assertThat(new LogPosition(7, 1).isAfter(found.promised().certain()))
                     .as("missing " + found.promised() + " " + found.salvage())
                     .isFalse();
+        }
+    }
+
+    /** A node without its snapshot resets its log. Only the body of that record and the mark have the previous end. */
+    @Test
+    void aTornResetToAnEarlierBaseKeepsThePreviousEndCertain() throws IOException {
+        String segment = "0000000000000001.log";
+        LogPosition end = new LogPosition(10, 1);
+        byte[] before;
+        try (SegmentedLog log = ScriptRun.open(disk)) {
+            write(log, WriteBatch.KEEP_ALL, 1, entries(1, 10, 1));
+            log.write(new WriteBatch(2, null, new LogBase(8, 1, false), WriteBatch.KEEP_ALL, List.of()));
+            log.sync();
+            before = disk.contents(segment);
+            log.write(new WriteBatch(
+                    3,
+                    null,
+                    new LogBase(0, 0, true),
+                    WriteBatch.KEEP_ALL,
+                    List.of(Entry.command(1, 1, "x".repeat(2_000).getBytes(UTF_8))),
+                    new Promised(end, end),
+                    WriteBatch.SalvageFate.DROP));
+            log.sync();
+        }
+        byte[] after = disk.contents(segment);
+        for (int written = RECORDS_FROM; written <= RECORDS_TO; written += SimDisk.SECTOR_BYTES) {
+            byte[] torn = before.clone();
+            System.arraycopy(after, 0, torn, 0, written);
+            SimDisk crashed = disk.copy();
+            crashed.replace(segment, torn);
+            for (int start = 1; start <= 2; start++) {
+                try (SegmentedLog log = ScriptRun.open(crashed)) {
+                    LogState found = log.recovered();
+                    assertThat(Math.max(
+                                    found.lastIndex(),
+                                    found.promised().certain().index()))
+                            .as("start " + start + " with the sectors before " + written + ": " + found)
+                            .isEqualTo(10);
+                }
+            }
+        }
+    }
+
+    /** The reset and the entries that reach the previous end are one record, so no record names that end. */
+    @Test
+    void aLostResetToAnEarlierBaseKeepsThePreviousEndCertain() throws IOException {
+        LogPosition end = new LogPosition(10, 1);
+        try (SegmentedLog log = ScriptRun.open(disk)) {
+            write(log, WriteBatch.KEEP_ALL, 1, entries(1, 10, 1));
+            log.write(new WriteBatch(2, null, new LogBase(8, 1, false), WriteBatch.KEEP_ALL, List.of()));
+            log.sync();
+            log.write(new WriteBatch(
+                    3,
+                    null,
+                    new LogBase(0, 0, true),
+                    WriteBatch.KEEP_ALL,
+                    entries(1, 10, 1),
+                    new Promised(end, end),
+                    WriteBatch.SalvageFate.DROP));
+            log.sync();
+        }
+        for (Sector sector : disk.sectors("0000000000000001.log")) {
+            if (sector.offset() == RECORDS_FROM + 1_024) {
+                disk.decay().zero(sector);
+            }
+        }
+        try (SegmentedLog log = ScriptRun.open(disk)) {
+            assertThat(log.recovered().promised().certain()).isEqualTo(end);
         }
     }
 
