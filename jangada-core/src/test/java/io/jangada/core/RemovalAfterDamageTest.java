@@ -13,7 +13,9 @@ import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
 import io.jangada.core.step.Event;
 import java.util.List;
@@ -34,6 +36,30 @@ class RemovalAfterDamageTest {
         assertThat(core.raft.isRemoved()).as("after the answer of a follower").isFalse();
 
         core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.REFUSED, ChangeRefusal.NOT_A_MEMBER, 14));
+        assertThat(core.raft.isRemoved()).as("after the answer of the leader").isTrue();
+    }
+
+    /** The older snapshot is from before the addition, and the node uses its latest membership with that index. */
+    @Test
+    void anOlderSnapshotDoesNotDateTheAddition() {
+        Membership others = Membership.ofVoters(Map.of(A, folder(12), B, folder(13)));
+        Membership all = Membership.ofVoters(Map.of(ME, folder(11), A, folder(12), B, folder(13)));
+        SnapshotMeta older = new SnapshotMeta(5, 3, new MembershipAt(2, others), 100, 1);
+        LogState log = new LogState(
+                new HardState(4, NodeId.NONE),
+                11,
+                12,
+                3,
+                List.of(new TermStart(11, 4)),
+                List.of(new MembershipAt(12, all)));
+        Core core = Core.recovered(new Recovered(log, older, 5), Membership.NONE, 11);
+        core.step(new Event.PeerConnected(A, 12, true));
+        core.after(1_000);
+
+        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.NOT_LEADER, null, 7));
+        assertThat(core.raft.isRemoved()).as("after the answer of a follower").isFalse();
+
+        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.REFUSED, ChangeRefusal.NOTHING_TO_CHANGE, 14));
         assertThat(core.raft.isRemoved()).as("after the answer of the leader").isTrue();
     }
 

@@ -179,8 +179,9 @@ final class RemovalCheck {
             own = context.memberships.at(own.index() - 1);
         }
         boolean fromLeader = answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
-        // Index 0 does not date the addition: a node that has lost its snapshot falls back to its settings.
-        if (own.index() > 0 && hasThisFolder(own)) {
+        // A node that has lost its snapshot has its settings at index 0, or its latest membership at the index of an
+        // older snapshot. Neither index dates the addition.
+        if (own.index() > 0 && !context.damage.lacksAcknowledged() && hasThisFolder(own)) {
             // A later leader may have replaced the entries of this node, so its memberships can have lower indexes.
             return answer.index() > own.index()
                     || (fromLeader && answer.term() > context.log.last().term());
