@@ -30,7 +30,7 @@ final class GroupContacts {
     private volatile @Nullable GroupRow row;
     private volatile Membership membership = Membership.NONE;
     private List<NodeId> members = List.of();
-    /** The latest identity that was committed. A node that loses its snapshot can fall back to an earlier one. */
+    /** The latest identity that was committed. It stays valid if the node falls back to a membership without one. */
     private long committedIdentity;
 
     private boolean anyWaiting;
@@ -64,11 +64,12 @@ final class GroupContacts {
             members = current.isMember(status.self()) ? current.members() : List.of();
             inContact.retainAll(members);
         }
+        long identity = current.identity() != 0 ? current.identity() : committedIdentity;
         if (status.membership().index() <= status.commitIndex()) {
-            committedIdentity = current.identity();
+            committedIdentity = identity;
         }
-        boolean committed = committedIdentity != 0 && committedIdentity == current.identity();
-        GroupRow next = new GroupRow(current.identity(), committed, status.term(), status.leader());
+        boolean committed = committedIdentity != 0 && committedIdentity == identity;
+        GroupRow next = new GroupRow(identity, committed, status.term(), status.leader());
         if (next.equals(row)) {
             return otherMembers;
         }

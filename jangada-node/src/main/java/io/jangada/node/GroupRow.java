@@ -5,7 +5,7 @@ import io.jangada.core.model.NodeId;
 /**
  * The state of one group in the heartbeat of its host.
  *
- * @param identity the identity in the latest membership; 0 if there is none
+ * @param identity the identity in the latest membership, or else the latest committed one; 0 if there is none
  * @param committed whether the identity is known to be committed. Before that, a new leader can replace it
  * @param leader {@link NodeId#NONE} if it is unknown
  */

@@ -43,4 +43,11 @@ class GroupContactsTest {
 
         assertThat(publish(0, 0, 1).isForeign(group)).isFalse();
     }
+
+    @Test
+    void aNodeThatFallsBackToAnEarlierMembershipStillRejectsAnotherGroup() {
+        publish(7, 2, 2);
+
+        assertThat(publish(0, 0, 1).isForeign(new GroupRow(8, true, 9, LEADER))).isTrue();
+    }
 }
