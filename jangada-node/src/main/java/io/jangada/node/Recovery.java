@@ -54,7 +54,8 @@ record Recovery(
         try {
             return of(log, newest, lastApplied);
         } catch (IllegalArgumentException | IllegalStateException mismatch) {
-            if (!store.hasDamagedFiles()) {
+            if (store.newestDamagedIndex() < Math.max(1, lastApplied.index())) {
+                // The state is not from a damaged snapshot. It may be the only copy of entries that the log has lost.
                 throw mismatch;
             }
             // The state machine restores a received snapshot before the reset of the log is durable.

@@ -65,6 +65,19 @@ class RecoveryTest {
         }
     }
 
+    /** The log has lost entries without a trace, so the state machine may have the only copy of their effects. */
+    @Test
+    void anEarlierDamagedSnapshotDoesNotExplainAStateAfterTheLog() {
+        MemorySnapshots store = new MemorySnapshots();
+        store.put(20, 3, AT_20.orElseThrow().membership(), new byte[1]);
+        store.damage();
+        StateMachine<Long> machine = (index, term, command) -> index;
+
+        assertThatThrownBy(() -> Recovery.of(log(1, 30), store, machine, new LogPosition(35, 3)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("different nodes or times");
+    }
+
     @Test
     void aStateMachineInMemoryIsRestored() {
         Recovery recovery = Recovery.of(log(1, 30), AT_20, applied(0));

@@ -139,6 +139,11 @@ public final class SnapshotFiles implements SnapshotStore {
     }
 
     @Override
+    public long newestDamagedIndex() {
+        return catalog.newestDamagedIndex();
+    }
+
+    @Override
     public boolean hasDamagedFiles() {
         return !parts.damaged().isEmpty();
     }

@@ -40,6 +40,11 @@ public interface SnapshotStore extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns the index of the newest snapshot that is known to be damaged; 0 if there is none. */
+    default long newestDamagedIndex() {
+        return damaged().map(SnapshotMeta::index).orElse(0L);
+    }
+
     /** Returns whether the store has damaged files that the state machine may still use through hard links. */
     default boolean hasDamagedFiles() {
         return false;

@@ -2,6 +2,7 @@ package io.jangada.storage.snapshot;
 
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.disk.Disk;
+import io.jangada.storage.file.FileNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -112,6 +113,11 @@ public final class SnapshotCatalog {
         if (snapshot.equals(beingSent)) {
             beingSent = null;
         }
+    }
+
+    /** Returns the index of the newest damaged snapshot; 0 if there is none. */
+    public synchronized long newestDamagedIndex() {
+        return damaged.isEmpty() ? 0 : FileNames.indexOf(damaged.last());
     }
 
     synchronized List<String> damaged() {

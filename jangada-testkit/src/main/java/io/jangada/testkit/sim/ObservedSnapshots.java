@@ -34,6 +34,11 @@ final class ObservedSnapshots implements SnapshotStore {
     }
 
     @Override
+    public long newestDamagedIndex() {
+        return store.newestDamagedIndex();
+    }
+
+    @Override
     public boolean hasDamagedFiles() {
         return store.hasDamagedFiles();
     }
