@@ -46,9 +46,12 @@ import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.auth.UpgradeGate;
+import io.jangada.server.error.ServerError;
+import io.jangada.server.error.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -76,17 +79,23 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
         UnaryCall<AuthenticateResponse> call = UnaryCall.begin("authenticate", observer, limits.forWaiting());
-        call.step(() -> call.replyAfter(
-                commands.readBarrier(call)
-                        .thenCompose(index -> logins.login(
-                                request.getName(),
-                                request.getPassword(),
-                                call.caller(),
-                                change -> commands.propose(change, Caller.SERVER, call.eventLoop()))),
-                token -> AuthenticateResponse.newBuilder()
-                        .setHeader(header())
-                        .setToken(token)
-                        .build()));
+        LoginConnection connection = LoginConnection.current();
+        call.step(() -> {
+            Passwords.requireShort(request.getName());
+            Passwords.requireShort(request.getPassword());
+            call.replyAfter(
+                    commands.readBarrier(call)
+                            .thenCompose(index -> logins.login(
+                                    request.getName(),
+                                    request.getPassword(),
+                                    connection,
+                                    call::whenCancelled,
+                                    change -> commands.propose(change, Caller.SERVER, call.eventLoop()))),
+                    token -> AuthenticateResponse.newBuilder()
+                            .setHeader(header())
+                            .setToken(token)
+                            .build());
+        });
     }
 
     private ResponseHeader header() {
@@ -173,27 +182,49 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> observer) {
-        Function<String, AuthRequest> add = hash -> new AuthRequest.AddUser(request.getName(), hash);
-        Function<ResponseHeader, AuthUserAddResponse> answer =
-                header -> AuthUserAddResponse.newBuilder().setHeader(header).build();
-        if (request.getOptions().getNoPassword()) {
-            change("user add", observer, () -> add.apply(""), answer);
-        } else {
-            changePassword("user add", observer, request.getPassword(), add, answer);
-        }
+        UnaryCall<AuthUserAddResponse> call = UnaryCall.begin("user add", observer, limits.forWaiting());
+        call.step(() -> {
+            access.requireRoot(call.caller());
+            Passwords.requireShort(request.getName());
+            require(request.getHashedPassword().isEmpty(), ServerError.HASHED_PASSWORD);
+            boolean noPassword = request.getOptions().getNoPassword();
+            require(!noPassword || request.getPassword().isEmpty(), ServerError.PASSWORD_AND_NO_PASSWORD);
+            CompletableFuture<String> hashed = noPassword
+                    ? CompletableFuture.completedFuture("")
+                    : passwords.hash(request.getPassword(), LoginConnection.current());
+            execute(
+                    call,
+                    hashed.thenApply(hash -> new AuthRequest.AddUser(request.getName(), hash)),
+                    header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
+        });
     }
 
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> observer) {
-        changePassword(
-                "user passwd",
-                observer,
-                request.getPassword(),
-                hash -> new AuthRequest.ChangePassword(request.getName(), hash),
-                header -> AuthUserChangePasswordResponse.newBuilder()
-                        .setHeader(header)
-                        .build());
+        UnaryCall<AuthUserChangePasswordResponse> call = UnaryCall.begin("user passwd", observer, limits.forWaiting());
+        call.step(() -> {
+            access.requireRoot(call.caller());
+            require(request.getHashedPassword().isEmpty(), ServerError.HASHED_PASSWORD);
+            CompletableFuture<String> hashed = passwords.hash(request.getPassword(), LoginConnection.current());
+            execute(
+                    call,
+                    commands.readBarrier(call).thenCombine(hashed, (index, hash) -> {
+                        // The store would ignore the password of such a user.
+                        User user = access.state().users().get(request.getName());
+                        require(user == null || !user.passwordHash().isEmpty(), ServerError.USER_WITHOUT_PASSWORD);
+                        return new AuthRequest.ChangePassword(request.getName(), hash);
+                    }),
+                    header -> AuthUserChangePasswordResponse.newBuilder()
+                            .setHeader(header)
+                            .build());
+        });
+    }
+
+    private static void require(boolean holds, ServerError otherwise) {
+        if (!holds) {
+            throw new ServerException(otherwise);
+        }
     }
 
     @Override
@@ -294,20 +325,6 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         call.step(() -> {
             access.requireRoot(call.caller());
             execute(call, CompletableFuture.completedFuture(request.get()), answer);
-        });
-    }
-
-    /** Hashes a password for a change. Only callers who may execute it can cause this work. */
-    private <T extends MessageLite> void changePassword(
-            String name,
-            StreamObserver<T> observer,
-            String password,
-            Function<String, AuthRequest> request,
-            Function<ResponseHeader, T> answer) {
-        UnaryCall<T> call = UnaryCall.begin(name, observer, limits.forWaiting());
-        call.step(() -> {
-            access.requireRoot(call.caller());
-            execute(call, passwords.hash(password, call.caller()).thenApply(request), answer);
         });
     }
 

@@ -13,18 +13,24 @@ import io.jangada.etcd.rpc.LeaseStatus;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.auth.Access;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.KvError;
+import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.memory.ResponseMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Lease service. Grants, renewals and revocations are commands, so any member can execute them. Every member knows
@@ -38,6 +44,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final CallLimits limits;
     private final StoreReads reads;
     private final OpenStreams streams;
+    /** Accepts all tasks, so that a flood of reads ends no lease. */
+    private final Executor keyChecks;
 
     LeaseService(Backend backend, Headers headers, Commands commands, CallLimits limits, OpenStreams streams) {
         this.store = backend.store();
@@ -47,6 +55,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         this.limits = limits;
         this.reads = new StoreReads(backend.readPool(), limits.memory());
         this.streams = streams;
+        this.keyChecks = backend.readPool().parts();
     }
 
     @Override
@@ -139,6 +148,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final class KeepAliveStream extends RequestStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
         private static final int MAX_PENDING = 1_000;
 
+        private final Caller caller = Caller.current();
+        private @Nullable StandingPermission permission;
+        /** The last check of the keys of a lease. The checks of a stream run one after the other. */
+        private CompletableFuture<?> checked = CompletableFuture.completedFuture(null);
+
         private int pending;
 
         KeepAliveStream(StreamObserver<LeaseKeepAliveResponse> observer) {
@@ -148,7 +162,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         @Override
         void handle(LeaseKeepAliveRequest request) {
             long id = request.getID();
-            CompletableFuture<Renewal> renewing = commands.renew(id, eventLoop());
+            CompletableFuture<Renewal> renewing = renewIfPermitted(id);
             pending++;
             Future<?> unused = renewing.whenComplete((renewal, failure) -> inOrder(() -> {
                 pending--;
@@ -163,6 +177,24 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                         .build());
                 ready();
             }));
+        }
+
+        /** As in etcd, each renewal needs the permission to write all keys of the lease. */
+        private CompletableFuture<Renewal> renewIfPermitted(long id) {
+            if (permission == null) {
+                permission = new StandingPermission(access, caller, null);
+            }
+            Access user = permission.access();
+            if (user.isRoot()) {
+                return commands.renew(id, eventLoop());
+            }
+            checked = checked.thenRunAsync(
+                    () -> store.forEachKeyOfLease(
+                            id,
+                            key -> KvException.throwIf(
+                                    user.mayWrite(key, Bytes.EMPTY) ? null : KvError.PERMISSION_DENIED)),
+                    keyChecks);
+            return checked.thenCompose(permitted -> commands.renew(id, eventLoop()));
         }
 
         @Override

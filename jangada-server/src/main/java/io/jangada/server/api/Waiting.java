@@ -1,11 +1,18 @@
 package io.jangada.server.api;
 
+import io.grpc.Status;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.server.api.WaitingLine.Place;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.error.ExplainedException;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
+import io.jangada.server.grpc.IncomingCall;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
@@ -13,10 +20,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Clients that wait for a lock or an election. A client without a lease gets one, which lasts a minute after the wait.
- * A client whose call fails or is canceled leaves the line.
+ * A client whose call fails, is canceled or reaches its deadline leaves the line.
  */
 final class Waiting {
     private static final long TTL_SECONDS = 60;
+    private static final Status DEADLINE_EXCEEDED =
+            Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
     private final Commands commands;
     private final WaitingLine line;
@@ -34,52 +43,87 @@ final class Waiting {
 
     /**
      * Joins the line and waits until this client is the first one. The client needs the permission to read and write
-     * all keys of the line.
+     * all keys of the line, also at the end of the wait. Call this while the call is being started.
      */
     CompletableFuture<Place> enter(Bytes name, long lease, Bytes value, UnaryCall<?> call) {
-        line.requireAll(WaitingLine.prefix(name), call.caller());
+        Waiter waiter = new Waiter(WaitingLine.prefix(name), call, lease == 0);
         if (lease != 0) {
-            return join(name, lease, value, call);
+            return waiter.join(lease, value);
         }
         LeaseGrantRequest grant = commands.grant(0, TTL_SECONDS);
-        return commands.propose(grant, call.caller(), call.eventLoop()).thenCompose(granted -> {
-            CompletableFuture<Place> entered = join(name, grant.id(), value, call);
-            Future<?> renewing = call.eventLoop()
-                    .scheduleWithFixedDelay(
-                            () -> renew(grant.id(), call), TTL_SECONDS / 3, TTL_SECONDS / 3, TimeUnit.SECONDS);
-            return entered.whenComplete((place, failure) -> renewing.cancel(false));
-        });
+        return commands.propose(grant, call.caller(), call.eventLoop())
+                .thenCompose(granted -> waiter.join(grant.id(), value));
     }
 
-    private void renew(long lease, UnaryCall<?> call) {
-        Future<?> unused = commands.renew(lease, call.eventLoop());
-    }
+    /** One call that waits. */
+    private final class Waiter {
+        private final Bytes prefix;
+        private final UnaryCall<?> call;
+        private final boolean renewsLease;
+        private final StandingPermission permission;
+        private final long timeoutMillis = IncomingCall.current().timeoutMillis();
+        private final long startNanos = System.nanoTime();
 
-    private CompletableFuture<Place> join(Bytes name, long lease, Bytes value, UnaryCall<?> call) {
-        return line.join(WaitingLine.prefix(name), lease, value, call).thenCompose(place -> awaitFirst(place, call));
-    }
+        Waiter(Bytes prefix, UnaryCall<?> call, boolean renewsLease) {
+            this.prefix = prefix;
+            this.call = call;
+            this.renewsLease = renewsLease;
+            this.permission = line.permission(prefix, call.caller());
+        }
 
-    private CompletableFuture<Place> awaitFirst(Place place, UnaryCall<?> call) {
-        CompletableFuture<Void> first = line.awaitFirst(place);
-        Runnable stop = () -> first.completeExceptionally(new ServerException(ServerError.STOPPED));
-        streams.add(stop);
-        call.whenCancelled(() -> {
-            if (!first.cancel(false)) {
-                // The client was the first one, but does not know it.
-                leave(place, call);
+        CompletableFuture<Place> join(long lease, Bytes value) {
+            return line.join(prefix, lease, value, call).thenCompose(this::awaitFirst);
+        }
+
+        private CompletableFuture<Place> awaitFirst(Place place) {
+            CompletableFuture<Void> first = line.awaitFirst(place);
+            Runnable stop = () -> first.completeExceptionally(new ServerException(ServerError.STOPPED));
+            streams.add(stop);
+            call.whenCancelled(() -> {
+                if (!first.cancel(false)) {
+                    // The client was the first one, but does not know it.
+                    leave(place);
+                }
+            });
+            List<Future<?>> timers = startTimers(place, first);
+            return first.thenRun(permission::check).handle((nothing, failure) -> {
+                streams.remove(stop);
+                timers.forEach(timer -> timer.cancel(false));
+                if (failure != null) {
+                    leave(place);
+                    throw new CompletionException(GrpcErrors.causeOf(failure));
+                }
+                return place;
+            });
+        }
+
+        private List<Future<?>> startTimers(Place place, CompletableFuture<Void> first) {
+            List<Future<?>> timers = new ArrayList<>();
+            if (timeoutMillis > 0) {
+                // A client that has lost its network cannot cancel the call.
+                long leftNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) - (System.nanoTime() - startNanos);
+                Runnable timeOut = () -> first.completeExceptionally(new ExplainedException(DEADLINE_EXCEEDED));
+                timers.add(call.eventLoop().schedule(timeOut, leftNanos, TimeUnit.NANOSECONDS));
             }
-        });
-        return first.handle((nothing, failure) -> {
-            streams.remove(stop);
-            if (failure != null) {
-                leave(place, call);
-                throw new CompletionException(failure);
+            if (renewsLease) {
+                Runnable renew = () -> renew(place, first);
+                timers.add(call.eventLoop()
+                        .scheduleWithFixedDelay(renew, TTL_SECONDS / 3, TTL_SECONDS / 3, TimeUnit.SECONDS));
             }
-            return place;
-        });
-    }
+            return timers;
+        }
 
-    private void leave(Place place, UnaryCall<?> call) {
-        Future<?> unused = line.leave(place, Caller.SERVER, call.eventLoop());
+        private void renew(Place place, CompletableFuture<Void> first) {
+            try {
+                permission.check();
+                Future<?> unused = commands.renew(place.lease(), call.eventLoop());
+            } catch (KvException e) {
+                first.completeExceptionally(e);
+            }
+        }
+
+        private void leave(Place place) {
+            Future<?> unused = line.leave(place, Caller.SERVER, call.eventLoop());
+        }
     }
 }

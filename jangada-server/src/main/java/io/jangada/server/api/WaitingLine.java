@@ -18,6 +18,7 @@ import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.StandingPermission;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,9 +66,11 @@ final class WaitingLine {
         return Bytes.wrap(both);
     }
 
-    /** Requires that a caller may read and write all keys of a line. */
-    void requireAll(Bytes prefix, Caller caller) {
-        access.require(caller, new DeleteRangeRequest(prefix, endOf(prefix), true));
+    /**
+     * Returns the permission of a caller to read and write all keys of a line. Throws if the caller does not have it.
+     */
+    StandingPermission permission(Bytes prefix, Caller caller) {
+        return new StandingPermission(access, caller, new DeleteRangeRequest(prefix, endOf(prefix), true));
     }
 
     /** Joins the line, or returns to the place that this lease has already. */

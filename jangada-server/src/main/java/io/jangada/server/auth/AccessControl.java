@@ -10,7 +10,6 @@ import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
-import io.jangada.kv.model.RangeRequest;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
 import java.util.List;
@@ -57,7 +56,7 @@ public final class AccessControl {
         return userOf(caller, store.auth());
     }
 
-    private User userOf(Caller caller, AuthState state) {
+    User userOf(Caller caller, AuthState state) {
         String token = caller.token();
         if (token != null) {
             TokenClaims claims = tokens.check(token, state);
@@ -87,17 +86,12 @@ public final class AccessControl {
                 : accessOf(userOf(caller, state).name(), state);
     }
 
-    private static Access accessOf(String user, AuthState state) {
+    static Access accessOf(String user, AuthState state) {
         Access access = state.accessOf(user);
         if (access == null) {
             throw new KvException(KvError.PERMISSION_DENIED);
         }
         return access;
-    }
-
-    /** Requires that a user may read a range of keys in this state. */
-    static void requireRange(AuthState state, String user, RangeRequest range) {
-        RequestAccess.check(accessOf(user, state), range, lease -> List.of());
     }
 
     /** Requires a valid user. */

@@ -29,6 +29,7 @@ public record Caller(
     public static final Caller SERVER = new Caller(true, null, null, null);
 
     private static final AsciiString TOKEN = AsciiString.cached("token");
+    private static final String BEARER = "Bearer ";
 
     /** Returns the common name of the verified client certificate, or null if there is none. */
     @Nullable
@@ -52,9 +53,16 @@ public record Caller(
         }
         return new Caller(
                 false,
-                token == null || token.isEmpty() ? null : token,
+                token == null || token.isEmpty() ? null : withoutScheme(token),
                 call.tlsSession(),
                 call.channel().remoteAddress());
+    }
+
+    /** Removes the scheme that HTTP libraries put before a token (RFC 6750, §2.1). */
+    private static String withoutScheme(String token) {
+        return token.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? token.substring(BEARER.length()).strip()
+                : token;
     }
 
     /** Does not contain the token. */

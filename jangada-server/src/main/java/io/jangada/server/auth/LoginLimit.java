@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Slows down attempts to guess passwords. After some failed logins of one user from one address, further ones are
- * rejected for a while. The same user can still log in from other addresses, and other users from the same address.
- * Thread-safe.
+ * rejected for a while. The same user can still log in from other addresses, and other users from the same address. A
+ * record has the same small size for each name. Thread-safe.
  */
 final class LoginLimit {
     /** The number of failed logins that have no consequence. */
@@ -17,17 +17,15 @@ final class LoginLimit {
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long FORGOTTEN_NANOS = Duration.ofMinutes(10).toNanos();
-    private static final int MAX_ENTRIES = 10_000;
+    private static final int MAX_ENTRIES = 4_096;
 
     private final LongSupplier nanoClock;
-    private final Map<Source, Failures> failures = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Digest, Failures> failures = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Creates an empty limit. The clock returns nanoseconds. */
     LoginLimit(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
     }
-
-    private record Source(String user, String address) {}
 
     private record Failures(int count, long lastNanos) {
 
@@ -39,8 +37,7 @@ final class LoginLimit {
     }
 
     /** Returns whether a login may be tried now. */
-    synchronized boolean permits(String user, String address) {
-        Source source = new Source(user, address);
+    synchronized boolean permits(Digest source) {
         Failures known = failures.get(source);
         if (known == null) {
             return true;
@@ -53,8 +50,7 @@ final class LoginLimit {
     }
 
     /** Records the result of a login. */
-    synchronized void record(String user, String address, boolean succeeded) {
-        Source source = new Source(user, address);
+    synchronized void record(Digest source, boolean succeeded) {
         if (succeeded) {
             failures.remove(source);
             return;

@@ -7,87 +7,155 @@ import io.jangada.server.error.ServerException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 
 /**
- * Hashes and checks passwords on threads of its own, because that takes long. Few run at the same time, and each client
- * address can only use a part of the queue. So attempts to guess passwords delay neither other requests nor the logins
- * of other clients for long.
+ * Hashes and checks passwords on threads of its own, because that takes long. Attempts to guess passwords are limited,
+ * and delay neither other requests nor the logins of other clients for long. Thread-safe.
  */
 public final class Passwords {
     private static final int THREADS = 2;
-    private static final int MAX_QUEUED = 200;
-    private static final int MAX_PER_ADDRESS = 20;
+    private static final int MAX_WAITING = 1_000;
+    private static final int MAX_CHARACTERS = 4_096;
 
-    private final ExecutorService threads;
-    private final Map<String, Integer> waiting = new ConcurrentHashMap<>();
-    private final LoginLimit limit = new LoginLimit(System::nanoTime);
+    private final PasswordQueue queue;
+    /** The number of unfinished checks of each user at each address. */
+    private final Map<Digest, Integer> unfinished = new ConcurrentHashMap<>();
+
+    private final LoginLimit ofUsers;
+    /** Separate records, so that logins with invented names cannot displace those of users. */
+    private final LoginLimit ofOtherNames;
+
     private final RecentPasswords recent = new RecentPasswords();
     private final BiPredicate<String, String> matcher;
 
     public Passwords() {
-        this(PasswordHash::matches);
-    }
-
-    /** @param matcher returns whether a password has a hash */
-    Passwords(BiPredicate<String, String> matcher) {
-        this.matcher = matcher;
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), task -> {
+        this(
+                PasswordHash::matches,
+                Executors.newCachedThreadPool(task -> {
                     Thread thread = new Thread(task, "jangada-password");
                     thread.setDaemon(true);
                     return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        this.threads = pool;
+                }),
+                System::nanoTime);
     }
 
-    /** Returns the hash of a new password. */
-    public CompletableFuture<String> hash(String password, Caller caller) {
-        return run(caller.address(), () -> PasswordHash.of(password));
+    /** @param matcher returns whether a password has a hash */
+    Passwords(BiPredicate<String, String> matcher, Executor threads, LongSupplier nanoClock) {
+        this.ofUsers = new LoginLimit(nanoClock);
+        this.ofOtherNames = new LoginLimit(nanoClock);
+        this.matcher = matcher;
+        this.queue = new PasswordQueue(threads, THREADS, MAX_WAITING);
+    }
+
+    /** Rejects a user name or password that would hold much memory while its login waits. */
+    public static void requireShort(String text) {
+        if (text.length() > MAX_CHARACTERS) {
+            throw new ServerException(ServerError.CREDENTIALS_TOO_LONG);
+        }
+    }
+
+    /** Returns the hash of a new password. An empty password gets a hash that no password has. */
+    public CompletableFuture<String> hash(String password, LoginConnection connection) {
+        requireShort(password);
+        return isEmpty(password)
+                ? CompletableFuture.completedFuture(PasswordHash.OF_NO_PASSWORD)
+                : queue.submit(connection, () -> PasswordHash.of(password));
+    }
+
+    /** PBKDF2 ignores zero bytes at the end of a password. */
+    private static boolean isEmpty(String password) {
+        return password.chars().allMatch(character -> character == 0);
     }
 
     /**
-     * Checks the password of a user. The future fails if it is wrong, if there is no such user, or if the user has no
-     * password. These cases have the same error and take the same time.
+     * Checks the password of a user. The future fails if it is wrong or empty, if there is no such user, or if the user
+     * has no password. These cases have the same error and take the same time. Cancel the future to stop waiting.
      */
-    public CompletableFuture<Void> check(String name, String password, AuthState state, Caller caller) {
+    CompletableFuture<?> check(String name, String password, AuthState state, LoginConnection connection) {
         User user = state.users().get(name);
         String hash = user == null || user.passwordHash().isEmpty() ? PasswordHash.OF_NO_PASSWORD : user.passwordHash();
-        if (!limit.permits(name, caller.address())) {
-            return CompletableFuture.failedFuture(new ServerException(ServerError.TOO_MANY_FAILED_LOGINS));
+        return new Check(user == null ? ofOtherNames : ofUsers, connection.sourceOf(name), password, hash, connection)
+                .start();
+    }
+
+    /** One login. */
+    private final class Check {
+        private final LoginLimit limit;
+        private final Digest source;
+        private final String password;
+        private final String hash;
+        private final LoginConnection connection;
+        /** True while the client can know that its password is no recent one, but the limit has not counted that. */
+        private final AtomicBoolean uncounted = new AtomicBoolean();
+
+        Check(LoginLimit limit, Digest source, String password, String hash, LoginConnection connection) {
+            this.limit = limit;
+            this.source = source;
+            this.password = password;
+            this.hash = hash;
+            this.connection = connection;
         }
-        if (recent.contains(hash, password)) {
-            return CompletableFuture.completedFuture(null);
+
+        CompletableFuture<?> start() {
+            boolean permitted = limit.permits(source);
+            // The fast comparison reveals its result at once, so it is not available for many guesses at a time.
+            if (connection.takeSuccessOf(source) || (permitted && !unfinished.containsKey(source))) {
+                if (isRecent()) {
+                    return CompletableFuture.completedFuture(true);
+                }
+                uncounted.set(true);
+            }
+            if (!permitted) {
+                return CompletableFuture.failedFuture(rejection(ServerError.TOO_MANY_FAILED_LOGINS));
+            }
+            unfinished.merge(source, 1, Integer::sum);
+            CompletableFuture<Boolean> result = queue.submit(connection, this::compare);
+            Future<?> unused = result.whenComplete((matches, failure) -> {
+                if (uncounted.getAndSet(false)) {
+                    limit.record(source, false);
+                }
+                unfinished.computeIfPresent(source, (key, count) -> count == 1 ? null : count - 1);
+            });
+            return result;
         }
-        return run(caller.address(), () -> matcher.test(password, hash)).thenAccept(matches -> {
-            limit.record(name, caller.address(), matches);
+
+        private boolean isRecent() {
+            boolean known = recent.contains(hash, password);
+            if (known) {
+                connection.record(source, true);
+            }
+            return known;
+        }
+
+        /** Other logins of the same source may have failed or succeeded while this one was waiting. */
+        private boolean compare() {
+            uncounted.set(false);
+            if (!limit.permits(source)) {
+                throw rejection(ServerError.TOO_MANY_FAILED_LOGINS);
+            }
+            if (isRecent()) {
+                return true;
+            }
+            // Older versions have stored the hash of the empty password if a request contained only hashedPassword.
+            boolean matches = matcher.test(password, hash) && !isEmpty(password);
+            limit.record(source, matches);
             if (!matches) {
-                throw new ServerException(ServerError.AUTH_FAILED);
+                throw rejection(ServerError.AUTH_FAILED);
             }
             recent.add(hash, password);
-        });
-    }
-
-    private <T> CompletableFuture<T> run(String address, Supplier<T> work) {
-        if (waiting.merge(address, 1, Integer::sum) > MAX_PER_ADDRESS) {
-            return done(address, CompletableFuture.failedFuture(new ServerException(ServerError.TOO_MANY_REQUESTS)));
+            connection.record(source, true);
+            return true;
         }
-        try {
-            return done(address, CompletableFuture.supplyAsync(work, threads));
-        } catch (RejectedExecutionException e) {
-            return done(address, CompletableFuture.failedFuture(e));
-        }
-    }
 
-    private <T> CompletableFuture<T> done(String address, CompletableFuture<T> result) {
-        return result.whenComplete(
-                (value, failure) -> waiting.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1));
+        private ServerException rejection(ServerError error) {
+            connection.record(source, false);
+            return new ServerException(error);
+        }
     }
 }

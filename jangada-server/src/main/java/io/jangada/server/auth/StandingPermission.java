@@ -1,54 +1,82 @@
 package io.jangada.server.auth;
 
+import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthState;
+import io.jangada.kv.auth.RequestAccess;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
+import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.RangeRequest;
+import io.jangada.server.error.ServerException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permission of a running watch to read its keys. It outlives the token of the client, but ends when the user loses
- * the permission, gets another password or is deleted. Not thread-safe.
+ * The permission of a call that lasts: a watch, a stream of renewals, or the wait for a lock. It outlives the token of
+ * the client, but ends when the user loses the permission, gets another password or is deleted. The constructors throw
+ * as the methods of {@link AccessControl} do. Thread-safe.
  */
 public final class StandingPermission {
-    private final AccessControl access;
-    private final RangeRequest range;
-    /** The user at the start; null if authentication was not enabled. */
-    private final @Nullable User user;
+    private final AccessControl control;
+    private final Caller caller;
+    private final @Nullable KvRequest request;
+    /** The user at the first check with authentication enabled. */
+    private @Nullable User user;
 
-    private AuthState checked;
+    private @Nullable AuthState checked;
+    private Access access = Access.ALL;
 
-    /**
-     * Creates the permission for a range of keys.
-     *
-     * @throws RuntimeException as the methods of {@link AccessControl} do
-     */
-    public StandingPermission(AccessControl access, Caller caller, Bytes key, Bytes rangeEnd) {
-        this.access = access;
-        this.range = RangeRequest.of(key, rangeEnd);
-        this.checked = access.state();
-        access.require(caller, range);
-        this.user = checked.isEnabled() ? access.userOf(caller) : null;
+    /** Creates the permission to read a range of keys. */
+    public StandingPermission(AccessControl control, Caller caller, Bytes key, Bytes rangeEnd) {
+        this(control, caller, RangeRequest.of(key, rangeEnd));
     }
 
-    /** Throws {@link KvException} if the permission has ended. Call this before each response with data. */
-    public void check() {
-        AuthState now = access.state();
+    /**
+     * Creates the permission for a request.
+     *
+     * @param request null if the call needs only a user
+     */
+    public StandingPermission(AccessControl control, Caller caller, @Nullable KvRequest request) {
+        this.control = control;
+        this.caller = caller;
+        this.request = request;
+        check();
+    }
+
+    /** Throws {@link KvException} if the permission has ended. Call this before each response or change. */
+    public synchronized void check() {
+        AuthState now = control.state();
         if (now == checked) {
             return;
         }
-        if (now.isEnabled()) {
-            if (user == null) {
-                throw new KvException(KvError.USER_EMPTY);
-            }
-            User current = now.users().get(user.name());
-            if (current == null || current.since() != user.since()) {
-                throw new KvException(KvError.OLD_CREDENTIALS);
-            }
-            AccessControl.requireRange(now, user.name(), range);
+        access = now.isEnabled() ? accessIn(now) : Access.ALL;
+        if (request != null) {
+            RequestAccess.check(access, request, lease -> List.of());
         }
         checked = now;
+    }
+
+    private Access accessIn(AuthState state) {
+        if (user == null) {
+            try {
+                user = control.userOf(caller, state);
+            } catch (ServerException e) {
+                // If authentication was enabled during the call, its token is from an earlier time.
+                throw checked == null ? e : new KvException(KvError.OLD_CREDENTIALS);
+            }
+        }
+        User current = state.users().get(user.name());
+        if (current == null || current.since() != user.since()) {
+            throw new KvException(KvError.OLD_CREDENTIALS);
+        }
+        return AccessControl.accessOf(user.name(), state);
+    }
+
+    /** Checks the permission, and returns the current permissions of its user. */
+    public synchronized Access access() {
+        check();
+        return access;
     }
 }

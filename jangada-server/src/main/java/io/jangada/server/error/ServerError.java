@@ -37,6 +37,20 @@ public enum ServerError {
     TOO_MANY_FAILED_LOGINS(
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: too many failed logins of this user from this address. Wait a minute, and repeat"),
+    CREDENTIALS_TOO_LONG(
+            Status.Code.INVALID_ARGUMENT,
+            "etcdserver: the user name or the password has more than 4096 characters. Use a shorter one"),
+    HASHED_PASSWORD(
+            Status.Code.INVALID_ARGUMENT,
+            "etcdserver: the field hashedPassword is not supported, because this server does not use bcrypt. Send the"
+                    + " password in the field password"),
+    PASSWORD_AND_NO_PASSWORD(
+            Status.Code.INVALID_ARGUMENT,
+            "etcdserver: the request has a password and the option no_password. Remove one of them"),
+    USER_WITHOUT_PASSWORD(
+            Status.Code.FAILED_PRECONDITION,
+            "etcdserver: cannot change the password of a user who was added without a password. Delete the user, and"
+                    + " add it with a password"),
     CANNOT_ISSUE_TOKENS(
             Status.Code.FAILED_PRECONDITION,
             "etcdserver: this member cannot issue tokens, because --auth-token has no priv-key"),

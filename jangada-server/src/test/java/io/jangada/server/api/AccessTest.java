@@ -4,15 +4,21 @@ import static io.jangada.server.api.AuthServiceTest.assertError;
 import static io.jangada.server.api.TestUsers.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.lock.LockGrpc;
 import io.jangada.etcd.lock.LockRequest;
+import io.jangada.etcd.lock.LockResponse;
+import io.jangada.etcd.lock.UnlockRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
 import io.jangada.etcd.rpc.LeaseGrpc;
+import io.jangada.etcd.rpc.LeaseKeepAliveRequest;
+import io.jangada.etcd.rpc.LeaseKeepAliveResponse;
 import io.jangada.etcd.rpc.LeaseRevokeRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
@@ -124,5 +130,74 @@ class AccessTest {
         assertError(
                 () -> locks.lock(LockRequest.newBuilder().setName(bytes("b")).build()), DENIED);
         assertThat(port.store().leases().ids()).hasSize(before);
+    }
+
+    /** Renews the lease of a key of the user, makes a change, and returns the error of the next renewal. */
+    private String renewalAfter(AuthRequest change) throws InterruptedException {
+        users.client("u", LeaseGrpc.LeaseBlockingStub.class)
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(100).build());
+        users.client("u", KVGrpc.KVBlockingStub.class)
+                .put(PutRequest.newBuilder().setKey(bytes("a")).setLease(7).build());
+        Received<LeaseKeepAliveResponse> received = new Received<>();
+        StreamObserver<LeaseKeepAliveRequest> renewals =
+                users.client("u", LeaseGrpc.LeaseStub.class).leaseKeepAlive(received);
+        LeaseKeepAliveRequest renewal =
+                LeaseKeepAliveRequest.newBuilder().setID(7).build();
+        for (int i = 0; i < 500; i++) {
+            renewals.onNext(renewal);
+        }
+        assertThat(received.next(500)).allMatch(response -> response.getTTL() == 100);
+        users.apply(change);
+        long applied = port.store().lastApplied();
+        renewals.onNext(renewal);
+        String end = received.end();
+        assertThat(port.store().lastApplied()).isEqualTo(applied);
+        return end;
+    }
+
+    @Test
+    void aDeletedUserRenewsNoLease() throws InterruptedException {
+        assertThat(renewalAfter(new AuthRequest.DeleteUser("u"))).endsWith("revision of auth store is old");
+    }
+
+    @Test
+    void aRenewalNeedsThePermissionForTheKeysOfTheLease() throws InterruptedException {
+        assertThat(renewalAfter(new AuthRequest.RevokeRole("u", "u"))).isEqualTo(DENIED);
+    }
+
+    @Test
+    void aUserWhoLosesThePermissionWhileWaitingGetsNoLock() throws InterruptedException {
+        Received<WatchResponse> line = new Received<>();
+        users.client("root", WatchGrpc.WatchStub.class)
+                .watch(line)
+                .onNext(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder()
+                                .setKey(bytes("a/"))
+                                .setRangeEnd(bytes("a0")))
+                        .build());
+        line.next();
+        LockRequest lock = LockRequest.newBuilder().setName(bytes("a")).build();
+        LockGrpc.LockBlockingStub owner = users.client("root", LockGrpc.LockBlockingStub.class);
+        ByteString held = owner.lock(lock).getKey();
+        line.next();
+        Received<LockResponse> waiter = new Received<>();
+        users.client("u", LockGrpc.LockStub.class).lock(lock, waiter);
+        line.next();
+        users.apply(new AuthRequest.RevokeRole("u", "u"));
+        owner.unlock(UnlockRequest.newBuilder().setKey(held).build());
+        assertThat(waiter.end()).isEqualTo(DENIED);
+        assertThat(owner.lock(lock).getKey()).isNotEmpty();
+    }
+
+    @Test
+    void aTokenCanFollowTheWordBearer() {
+        for (String scheme : new String[] {"Bearer ", "bearer  "}) {
+            KVGrpc.KVBlockingStub kv = port.client()
+                    .setHeader("authorization", scheme + port.tokenOf("u"))
+                    .build(KVGrpc.KVBlockingStub.class);
+            assertThat(kv.range(RangeRequest.newBuilder().setKey(bytes("a")).build())
+                            .getCount())
+                    .isZero();
+        }
     }
 }

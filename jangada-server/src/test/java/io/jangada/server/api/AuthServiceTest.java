@@ -22,6 +22,7 @@ import io.jangada.etcd.rpc.AuthUserGetRequest;
 import io.jangada.etcd.rpc.AuthUserGrantRoleRequest;
 import io.jangada.etcd.rpc.AuthUserListRequest;
 import io.jangada.etcd.rpc.AuthenticateRequest;
+import io.jangada.etcd.rpc.AuthenticateResponse;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -33,6 +34,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -226,5 +229,70 @@ class AuthServiceTest {
         auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
         port.node().become(TestPort.members(0x9, 0));
         auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("later").build());
+    }
+
+    private static AuthUserChangePasswordRequest.Builder passwordOf(String user) {
+        return AuthUserChangePasswordRequest.newBuilder().setName(user);
+    }
+
+    @Test
+    void aPasswordThatWouldNotBeStoredIsRejected() {
+        addUser("u", "pw");
+        AuthUserAddRequest robot = AuthUserAddRequest.newBuilder()
+                .setName("robot")
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+                .build();
+        assertThatThrownBy(
+                        () -> auth.userAdd(robot.toBuilder().setPassword("pw").build()))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "no_password");
+        assertThatThrownBy(() ->
+                        auth.userAdd(robot.toBuilder().setHashedPassword("JDJh").build()))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "hashedPassword");
+        auth.userAdd(robot);
+        assertThatThrownBy(() -> auth.userChangePassword(
+                        passwordOf("robot").setPassword("pw").build()))
+                .hasMessageContainingAll("FAILED_PRECONDITION", "without a password");
+        assertThatThrownBy(() -> auth.userChangePassword(
+                        passwordOf("u").setHashedPassword("JDJh").build()))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "hashedPassword");
+        new TestUsers(port);
+        assertError(() -> login("u", ""), LOGIN_FAILED);
+        assertThat(login("u", "pw")).isNotEmpty();
+    }
+
+    @Test
+    void anEmptyPasswordLocksTheUserOutUntilTheNextChange() {
+        addUser("u", "pw");
+        auth.userChangePassword(passwordOf("u").build());
+        TestUsers users = new TestUsers(port);
+        assertError(() -> login("u", ""), LOGIN_FAILED);
+        assertError(() -> login("u", "pw"), LOGIN_FAILED);
+        users.client("root", AuthGrpc.AuthBlockingStub.class)
+                .userChangePassword(passwordOf("u").setPassword("new").build());
+        assertThat(login("u", "new")).isNotEmpty();
+    }
+
+    @Test
+    void longNamesAndPasswordsAreRejected() {
+        String longest = "x".repeat(4_096);
+        assertThatThrownBy(() -> addUser(longest + "x", "pw")).hasMessageContainingAll("INVALID_ARGUMENT", "4096");
+        assertThatThrownBy(() -> addUser("u", longest + "x")).hasMessageContainingAll("INVALID_ARGUMENT", "4096");
+        addUser(longest, longest);
+        new TestUsers(port);
+        assertThat(login(longest, longest)).isNotEmpty();
+        assertThatThrownBy(() -> login(longest + "x", "pw")).hasMessageContainingAll("INVALID_ARGUMENT", "4096");
+    }
+
+    @Test
+    void manyLoginsAtOnceWait() throws Exception {
+        addUser("u", "pw");
+        new TestUsers(port);
+        AuthGrpc.AuthFutureStub calls = port.client().build(AuthGrpc.AuthFutureStub.class);
+        AuthenticateRequest request =
+                AuthenticateRequest.newBuilder().setName("u").setPassword("pw").build();
+        for (Future<AuthenticateResponse> login :
+                Stream.generate(() -> calls.authenticate(request)).limit(50).toList()) {
+            assertThat(login.get().getToken()).isNotEmpty();
+        }
     }
 }

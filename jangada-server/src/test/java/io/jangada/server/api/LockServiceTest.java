@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
+import com.linecorp.armeria.client.WebClient;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.RequestHeaders;
 import io.grpc.Status;
 import io.jangada.etcd.lock.LockGrpc;
 import io.jangada.etcd.lock.LockRequest;
@@ -18,6 +22,7 @@ import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
@@ -98,6 +103,34 @@ class LockServiceTest {
         revoke(11);
         assertError(second, "NOT_FOUND etcdserver: requested lease not found");
         assertError(lock(99), "NOT_FOUND etcdserver: requested lease not found");
+    }
+
+    /** A client that has lost its network cannot cancel the call at its deadline. */
+    @Test
+    void aSilentClientLeavesTheLineAtItsDeadline() throws Exception {
+        lock(10).get();
+        change();
+        byte[] request = LockRequest.newBuilder()
+                .setName(bytes("job"))
+                .setLease(11)
+                .build()
+                .toByteArray();
+        RequestHeaders headers = RequestHeaders.builder(HttpMethod.POST, "/v3lockpb.Lock/Lock")
+                .set("content-type", "application/grpc")
+                .set("grpc-timeout", "200m")
+                .build();
+        byte[] frame = ByteBuffer.allocate(5 + request.length)
+                .put((byte) 0)
+                .putInt(request.length)
+                .put(request)
+                .array();
+        AggregatedHttpResponse response = WebClient.of("h2c://" + port.authority())
+                .execute(headers, frame)
+                .aggregate()
+                .get();
+        assertThat(response.headers().getInt("grpc-status")).isEqualTo(Status.Code.DEADLINE_EXCEEDED.value());
+        assertThat(change()).isEqualTo("PUT job/b");
+        assertThat(change()).isEqualTo("DELETE job/b");
     }
 
     @Test

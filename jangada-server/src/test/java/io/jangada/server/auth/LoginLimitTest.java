@@ -11,9 +11,13 @@ class LoginLimitTest {
     private final AtomicLong now = new AtomicLong();
     private final LoginLimit limit = new LoginLimit(now::get);
 
+    private static Digest source(String user, String address) {
+        return new LoginConnection(address).sourceOf(user);
+    }
+
     private void fail(int times) {
         for (int i = 0; i < times; i++) {
-            limit.record("u", "a", false);
+            limit.record(source("u", "a"), false);
         }
     }
 
@@ -24,37 +28,37 @@ class LoginLimitTest {
     @Test
     void thePauseGrowsWithEachFailure() {
         fail(9);
-        assertThat(limit.permits("u", "a")).isTrue();
+        assertThat(limit.permits(source("u", "a"))).isTrue();
         fail(1);
-        assertThat(limit.permits("u", "a")).isFalse();
+        assertThat(limit.permits(source("u", "a"))).isFalse();
         pass(1);
-        assertThat(limit.permits("u", "a")).isTrue();
+        assertThat(limit.permits(source("u", "a"))).isTrue();
         fail(1);
         pass(1);
-        assertThat(limit.permits("u", "a")).isFalse();
+        assertThat(limit.permits(source("u", "a"))).isFalse();
         fail(1_000);
         pass(59);
-        assertThat(limit.permits("u", "a")).isFalse();
+        assertThat(limit.permits(source("u", "a"))).isFalse();
         pass(1);
-        assertThat(limit.permits("u", "a")).isTrue();
+        assertThat(limit.permits(source("u", "a"))).isTrue();
     }
 
     @Test
     void otherUsersAndAddressesAreNotAffected() {
         fail(100);
-        assertThat(limit.permits("u", "b")).isTrue();
-        assertThat(limit.permits("v", "a")).isTrue();
+        assertThat(limit.permits(source("u", "b"))).isTrue();
+        assertThat(limit.permits(source("v", "a"))).isTrue();
     }
 
     @Test
     void aSuccessOrTenMinutesClearTheFailures() {
         fail(100);
-        limit.record("u", "a", true);
-        assertThat(limit.permits("u", "a")).isTrue();
+        limit.record(source("u", "a"), true);
+        assertThat(limit.permits(source("u", "a"))).isTrue();
         fail(100);
         pass(601);
-        assertThat(limit.permits("u", "a")).isTrue();
+        assertThat(limit.permits(source("u", "a"))).isTrue();
         fail(9);
-        assertThat(limit.permits("u", "a")).isTrue();
+        assertThat(limit.permits(source("u", "a"))).isTrue();
     }
 }

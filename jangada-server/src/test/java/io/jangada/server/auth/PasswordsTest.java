@@ -7,19 +7,23 @@ import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.Bytes;
 import io.jangada.server.error.ServerError;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a login needs the same work for each user name, so its duration shows nothing. */
+/** Tests that guessing is slow and reveals nothing, while correct logins succeed. The clock stands still. */
 class PasswordsTest {
     private static final AuthState STATE = new AuthState(
             new AuthState.Settings(true, 1, Bytes.EMPTY),
             new TreeMap<>(Map.of(
                     "alice", new User("alice", PasswordHash.of("pw"), 1, List.of()),
+                    "open", new User("open", PasswordHash.of(""), 1, List.of()),
                     "robot", new User("robot", "", 1, List.of()))),
             new TreeMap<>(),
             new TreeMap<>());
@@ -27,14 +31,40 @@ class PasswordsTest {
     /** The hashes with which passwords were compared. */
     private final Queue<String> compared = new ConcurrentLinkedQueue<>();
 
-    private final Passwords passwords = new Passwords((password, hash) -> {
-        compared.add(hash);
-        return PasswordHash.matches(password, hash);
-    });
+    private final Queue<Runnable> threads = new ArrayDeque<>();
+    private final LoginConnection connection = new LoginConnection("a");
+
+    private final Passwords passwords = new Passwords(
+            (password, hash) -> {
+                compared.add(hash);
+                return PasswordHash.matches(password, hash);
+            },
+            threads::add,
+            () -> 0);
+
+    private CompletableFuture<?> start(String user, String password, LoginConnection from) {
+        return passwords.check(user, password, STATE, from);
+    }
+
+    private void runThreads() {
+        while (!threads.isEmpty()) {
+            threads.remove().run();
+        }
+    }
+
+    private void login(String user, String password, LoginConnection from) {
+        CompletableFuture<?> result = start(user, password, from);
+        runThreads();
+        result.join();
+    }
 
     private void fail(String user) {
-        assertThatThrownBy(passwords.check(user, "wrong", STATE, Caller.UNKNOWN)::join)
-                .hasMessageContaining(ServerError.AUTH_FAILED.text());
+        assertThatThrownBy(() -> login(user, "wrong", connection)).hasMessageContaining(ServerError.AUTH_FAILED.text());
+    }
+
+    private void assertPaused(String user, String password) {
+        assertThatThrownBy(() -> login(user, password, new LoginConnection("a")))
+                .hasMessageContaining(ServerError.TOO_MANY_FAILED_LOGINS.text());
     }
 
     /** The start of a hash contains its algorithm and the number of rounds. */
@@ -52,10 +82,80 @@ class PasswordsTest {
 
     @Test
     void aFailedLoginNeedsTheSameWorkAfterASuccessfulOne() {
-        passwords.check("alice", "pw", STATE, Caller.UNKNOWN).join();
-        passwords.check("alice", "pw", STATE, Caller.UNKNOWN).join();
+        login("alice", "pw", connection);
+        login("alice", "pw", connection);
         assertThat(compared).hasSize(1);
         fail("alice");
         assertThat(compared).hasSize(2);
+    }
+
+    @Test
+    void theHashOfAnEmptyPasswordOpensNoAccount() {
+        for (String empty : List.of("", "\0")) {
+            assertThatThrownBy(() -> login("open", empty, connection))
+                    .hasMessageContaining(ServerError.AUTH_FAILED.text());
+        }
+    }
+
+    private List<CompletableFuture<?>> startMany(int count, String password) {
+        return Stream.<CompletableFuture<?>>generate(() -> start("alice", password, new LoginConnection("a")))
+                .limit(count)
+                .toList();
+    }
+
+    @Test
+    void correctLoginsAtOnceShareOneHash() {
+        List<CompletableFuture<?>> logins = startMany(500, "pw");
+        runThreads();
+        logins.forEach(CompletableFuture::join);
+        assertThat(compared).hasSize(1);
+    }
+
+    @Test
+    void guessesAtOnceAreLimitedEvenIfThePasswordIsARecentOne() {
+        login("alice", "pw", connection);
+        List<CompletableFuture<?>> guesses = startMany(500, "wrong");
+        CompletableFuture<?> lucky = start("alice", "pw", new LoginConnection("a"));
+        runThreads();
+        assertThat(guesses).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(lucky).isCompletedExceptionally();
+        assertThat(compared).hasSize(11);
+    }
+
+    @Test
+    void canceledGuessesCount() {
+        login("alice", "pw", new LoginConnection("a"));
+        for (int i = 0; i < 10; i++) {
+            start("alice", "guess" + i, connection).cancel(false);
+        }
+        assertPaused("alice", "pw");
+        assertThat(compared).hasSize(1);
+    }
+
+    @Test
+    void inventedNamesDoNotEndThePauseOfAUser() {
+        for (int i = 0; i < 10; i++) {
+            fail("alice");
+        }
+        for (int i = 0; i < 20_000; i++) {
+            start("name" + i, "guess", connection).cancel(false);
+        }
+        assertPaused("alice", "pw");
+    }
+
+    @Test
+    void guessesDoNotLockOutAConnectionThatHasLoggedIn() {
+        LoginConnection ordinary = new LoginConnection("a");
+        login("alice", "pw", ordinary);
+        for (int i = 0; i < 10; i++) {
+            fail("alice");
+        }
+        assertPaused("alice", "pw");
+        login("alice", "pw", ordinary);
+        login("alice", "pw", ordinary);
+        for (String password : List.of("guess", "pw")) {
+            assertThatThrownBy(() -> login("alice", password, ordinary))
+                    .hasMessageContaining(ServerError.TOO_MANY_FAILED_LOGINS.text());
+        }
     }
 }

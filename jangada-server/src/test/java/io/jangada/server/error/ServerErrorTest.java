@@ -122,6 +122,22 @@ class ServerErrorTest {
                 ServerError.CANNOT_ISSUE_TOKENS,
                 "FAILED_PRECONDITION etcdserver: this member cannot issue tokens, because --auth-token has no"
                         + " priv-key");
+        table.put(
+                ServerError.CREDENTIALS_TOO_LONG,
+                "INVALID_ARGUMENT etcdserver: the user name or the password has more than 4096 characters. Use a"
+                        + " shorter one");
+        table.put(
+                ServerError.HASHED_PASSWORD,
+                "INVALID_ARGUMENT etcdserver: the field hashedPassword is not supported, because this server does not"
+                        + " use bcrypt. Send the password in the field password");
+        table.put(
+                ServerError.PASSWORD_AND_NO_PASSWORD,
+                "INVALID_ARGUMENT etcdserver: the request has a password and the option no_password. Remove one of"
+                        + " them");
+        table.put(
+                ServerError.USER_WITHOUT_PASSWORD,
+                "FAILED_PRECONDITION etcdserver: cannot change the password of a user who was added without a"
+                        + " password. Delete the user, and add it with a password");
     }
 
     private static String text(Status status) {
