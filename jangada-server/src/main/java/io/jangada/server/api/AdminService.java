@@ -103,6 +103,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                                     "etcdserver: this version does not support this type of membership change."
                                             + " Upgrade the server"));
                     };
+            requireUsedFields(request, adds);
             NodeId subject = adds ? MemberChanges.newIdentity() : new NodeId(request.getId());
             MembershipGateway.Plan plan = plan(request, subject);
             CompletableFuture<MembershipAt> done = adds
@@ -114,6 +115,17 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setMembership(describe(now))
                     .build());
         });
+    }
+
+    private static void requireUsedFields(ChangeRequest request, boolean adds) {
+        boolean unused = adds
+                ? request.getId() != 0 && request.getKind() != ChangeRequest.Kind.REPLACE
+                : !request.getName().isEmpty() || request.getPeerUrlsCount() > 0;
+        if (unused) {
+            throw new ExplainedException(
+                    Status.INVALID_ARGUMENT.withDescription("etcdserver: a change of the kind " + request.getKind()
+                            + " cannot have " + (adds ? "an id" : "a name or peer_urls") + ". Omit the field"));
+        }
     }
 
     private static MembershipGateway.Plan plan(ChangeRequest request, NodeId subject) {

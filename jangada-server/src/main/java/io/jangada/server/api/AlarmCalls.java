@@ -56,7 +56,6 @@ final class AlarmCalls {
     private CompletableFuture<List<AlarmMember>> disarm(AlarmRequest request, UnaryCall<?> call) {
         return commands.readBarrier(call).thenCompose(index -> {
             List<Alarm> disarmed = store.alarms().stream()
-                    .filter(alarm -> request.getMemberID() == 0 || request.getMemberID() == alarm.member())
                     .filter(alarm -> matches(alarm, request))
                     .toList();
             CompletableFuture<?>[] changes = disarmed.stream()
@@ -74,8 +73,9 @@ final class AlarmCalls {
     }
 
     private static boolean matches(Alarm alarm, AlarmRequest request) {
-        return request.getAlarm() == AlarmType.NONE
-                || request.getAlarm().name().equals(alarm.type().name());
+        return (request.getMemberID() == 0 || request.getMemberID() == alarm.member())
+                && (request.getAlarm() == AlarmType.NONE
+                        || request.getAlarm().name().equals(alarm.type().name()));
     }
 
     private static AlarmMember encoded(Alarm alarm) {

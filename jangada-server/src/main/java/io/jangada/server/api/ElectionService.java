@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -100,7 +101,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void resign(ResignRequest request, StreamObserver<ResignResponse> observer) {
         UnaryCall<ResignResponse> call = UnaryCall.begin("resign", observer, limits);
         call.step(() -> call.replyAfter(
-                line.leave(place(request.getLeader()), call.caller(), call.eventLoop()),
+                line.leave(placeWithLease(request.getLeader()), call.caller(), call.eventLoop()),
                 left -> ResignResponse.newBuilder()
                         .setHeader(headers.at(store.revision()))
                         .build()));
@@ -110,8 +111,25 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         if (leader.getKey().isEmpty()) {
             throw new ExplainedException(NO_LEADER_KEY);
         }
-        Bytes name = ByteStrings.of(leader.getName());
-        return new Place(WaitingLine.prefix(name), ByteStrings.of(leader.getKey()), leader.getLease(), leader.getRev());
+        Bytes prefix = WaitingLine.prefix(ByteStrings.of(leader.getName()));
+        if (!leader.getName().isEmpty() && !leader.getKey().startsWith(ByteStrings.of(prefix))) {
+            throw mismatchOf("name");
+        }
+        return new Place(prefix, ByteStrings.of(leader.getKey()), leader.getLease(), leader.getRev());
+    }
+
+    /** Returns the place to leave. Its key ends with its lease. */
+    private static Place placeWithLease(LeaderKey leader) {
+        Place place = place(leader);
+        if (place.lease() != 0 && !leader.getKey().endsWith(ByteString.copyFromUtf8(Long.toHexString(place.lease())))) {
+            throw mismatchOf("lease");
+        }
+        return place;
+    }
+
+    private static ExplainedException mismatchOf(String field) {
+        return new ExplainedException(Status.INVALID_ARGUMENT.withDescription("election: leader." + field
+                + " does not match leader.key. Send the leader that Campaign has returned"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.grpc.Status;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.kv.model.CompactRequest;
@@ -13,8 +14,10 @@ import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeRequest.SortOrder;
 import io.jangada.kv.model.RangeRequest.SortTarget;
 import io.jangada.kv.model.TxnRequest;
+import io.jangada.server.error.ExplainedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Converts requests of the API to requests of the store.
@@ -100,6 +103,19 @@ final class RequestDecoder {
      * Uses only the operand that belongs to the target, as in etcd. If the request sets another one, the comparison
      * uses zero or an empty value.
      */
+    /** Rejects a value for another target, which etcd ignores. Zero is harmless, because it is the default. */
+    private static void requireOnlyTarget(io.jangada.etcd.rpc.Compare compare, Compare.Target target, long number) {
+        long given = compare.getVersion() | compare.getCreateRevision() | compare.getModRevision() | compare.getLease();
+        if (given != number
+                || (target != Compare.Target.VALUE && !compare.getValue().isEmpty())) {
+            throw new ExplainedException(
+                    Status.INVALID_ARGUMENT.withDescription("etcdserver: a comparison with the target "
+                            + target + " cannot have the field "
+                            + compare.getTargetUnionCase().name().toLowerCase(Locale.ROOT)
+                            + ". Set the target that matches the field"));
+        }
+    }
+
     private static Compare compare(io.jangada.etcd.rpc.Compare compare) {
         Compare.Target target =
                 switch (compare.getTarget()) {
@@ -128,6 +144,7 @@ final class RequestDecoder {
                     case LEASE -> compare.getLease();
                     case VALUE -> 0;
                 };
+        requireOnlyTarget(compare, target, number);
         return new Compare(
                 result,
                 target,

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The responses of a stream, and its end. Each method waits for them. */
@@ -65,6 +66,13 @@ final class Received<T> implements StreamObserver<T> {
             return end;
         }
         return item.response() instanceof WatchResponse watch ? watch.getCancelReason() : "";
+    }
+
+    /** Converts the next response, or the status at the end. */
+    String firstOr(Function<T, String> ofResponse, Function<String, String> ofEnd) throws InterruptedException {
+        Item<T> item = poll();
+        String end = item.end();
+        return end == null ? ofResponse.apply(Objects.requireNonNull(item.response())) : ofEnd.apply(end);
     }
 
     private Item<T> poll() throws InterruptedException {
