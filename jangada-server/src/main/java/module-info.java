@@ -39,7 +39,7 @@ module io.jangada.server {
             info.picocli;
     opens io.jangada.server.command.etcd to
             info.picocli;
-    // The logging configuration names a class of this package.
+    // The logging configuration names classes of this package.
     opens io.jangada.server.log to
             ch.qos.logback.core;
 }

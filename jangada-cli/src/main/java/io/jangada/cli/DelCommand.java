@@ -33,8 +33,8 @@ final class DelCommand extends ClientCommand {
         }
         out().println(response.getDeleted());
         for (KeyValue kv : response.getPrevKvsList()) {
-            StandardOutput.println(out(), kv.getKey());
-            StandardOutput.println(out(), kv.getValue());
+            StandardOutput.printKey(out(), kv.getKey());
+            StandardOutput.printValue(out(), kv.getValue());
         }
         return ExitCode.OK;
     }

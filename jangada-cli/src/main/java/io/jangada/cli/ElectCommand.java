@@ -93,7 +93,7 @@ final class ElectCommand extends OwnerCommand {
     }
 
     private void print(ByteString key, ByteString printed) {
-        StandardOutput.println(out(), key);
-        StandardOutput.println(out(), printed);
+        StandardOutput.printKey(out(), key);
+        StandardOutput.printValue(out(), printed);
     }
 }

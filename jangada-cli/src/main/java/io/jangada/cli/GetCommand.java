@@ -59,10 +59,10 @@ final class GetCommand extends ClientCommand {
         } else {
             for (KeyValue kv : response.getKvsList()) {
                 if (!valueOnly) {
-                    StandardOutput.println(out(), kv.getKey());
+                    StandardOutput.printKey(out(), kv.getKey());
                 }
                 if (!keysOnly) {
-                    StandardOutput.println(out(), kv.getValue());
+                    StandardOutput.printValue(out(), kv.getValue());
                 }
             }
         }

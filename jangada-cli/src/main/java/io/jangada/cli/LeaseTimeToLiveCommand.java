@@ -33,7 +33,7 @@ final class LeaseTimeToLiveCommand extends ClientCommand {
             out().println(name + " granted with TTL(" + response.getGrantedTTL() + "s), remaining(" + response.getTTL()
                     + "s)");
             for (ByteString key : response.getKeysList()) {
-                StandardOutput.println(out(), key);
+                StandardOutput.printKey(out(), key);
             }
         }
         return ExitCode.OK;

@@ -69,7 +69,7 @@ final class LockCommand extends OwnerCommand {
         if (isJson()) {
             out().println(MessageJson.of(held));
         } else {
-            StandardOutput.println(out(), held.getKey());
+            StandardOutput.printKey(out(), held.getKey());
         }
     }
 

@@ -30,7 +30,7 @@ public final class Main {
         }
         LibraryDefaults.set();
         CommandLine line = configureAtFiles(commandLine(), args);
-        line.setOut(new StandardOutput(System.out, CommandRunner.terminalCharset()));
+        line.setOut(new StandardOutput(System.out, CommandRunner.terminalCharset(), StandardOutput.isTerminal()));
         CommandRunner.runAndExit(line, args);
     }
 
@@ -80,7 +80,7 @@ public final class Main {
         return line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
     }
 
-    private static int report(Exception failure, CommandLine command) throws Exception {
+    private static int report(Exception failure, CommandLine command) {
         if (failure instanceof ClientException failed) {
             command.getErr().println("jangada: " + failed.getMessage());
             return failed.kind() == ClientException.Kind.UNREACHABLE ? ExitCode.UNREACHABLE : ExitCode.FAILED;

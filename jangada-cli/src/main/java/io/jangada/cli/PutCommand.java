@@ -53,8 +53,8 @@ final class PutCommand extends ClientCommand {
         } else {
             out().println("OK");
             if (response.hasPrevKv()) {
-                StandardOutput.println(out(), response.getPrevKv().getKey());
-                StandardOutput.println(out(), response.getPrevKv().getValue());
+                StandardOutput.printKey(out(), response.getPrevKv().getKey());
+                StandardOutput.printValue(out(), response.getPrevKv().getValue());
             }
         }
         return ExitCode.OK;

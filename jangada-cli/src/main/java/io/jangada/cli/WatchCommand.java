@@ -66,7 +66,7 @@ final class WatchCommand extends ClientCommand {
     }
 
     private void print(KeyValue kv) {
-        StandardOutput.println(out(), kv.getKey());
-        StandardOutput.println(out(), kv.getValue());
+        StandardOutput.printKey(out(), kv.getKey());
+        StandardOutput.printValue(out(), kv.getValue());
     }
 }

@@ -36,6 +36,12 @@ class CommandLineTest {
         this.folder = folder;
     }
 
+    @Test
+    void anErrorEscapesTheTextThatItRepeats() {
+        assertThat(terminal.run("get", "key", "--a\n\033[2J")).isEqualTo(2);
+        assertThat(err.toString()).contains("--a\\n\\u001b[2J").doesNotContain("\033");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -152,7 +158,7 @@ class CommandLineTest {
 
     private static ByteString printed(Charset charset, ByteString bytes) {
         ByteArrayOutputStream stream = new ByteArrayOutputStream();
-        StandardOutput.println(new StandardOutput(stream, charset), bytes);
+        StandardOutput.printValue(new StandardOutput(stream, charset, false), bytes);
         return ByteString.copyFrom(stream.toByteArray());
     }
 

@@ -3,6 +3,7 @@ package io.jangada.node;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.RuntimeSettings;
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Timing;
 import java.time.Duration;
@@ -74,7 +75,7 @@ final class CurrentConfig {
         }
         config = changed;
         listener.accept(changed);
-        LOG.info("node {} now has {}", raft().self(), next);
+        LOG.info("node {} now has {}", raft().self(), SafeText.escape(next));
     }
 
     /** Checks that two timings fit together, because the nodes of a group change one after the other. */

@@ -2,6 +2,7 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.Message;
@@ -111,7 +112,7 @@ final class Endpoint {
             return;
         }
         if (failedConnections == 0 || !reason.equals(problem)) {
-            LOG.warn("No connection to the server {}: {}", address, reason);
+            LOG.warn("No connection to the server {}: {}", SafeText.escape(address), SafeText.escape(reason));
         }
         problem = reason;
         Future<?> unused = client.after(client.backoffNanos(++failedConnections), this::connect);

@@ -1,6 +1,7 @@
 package io.jangada.remote;
 
 import io.jangada.api.NodeStatus;
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -85,9 +86,9 @@ final class ServerContext {
         long now = System.nanoTime();
         if (now - nextWarningNanos >= 0) {
             nextWarningNanos = now + WARNING_INTERVAL_NANOS;
-            LOG.warn("Closed the connection of the client {}: {}", channel.remoteAddress(), problem);
+            LOG.warn("Closed the connection of the client {}: {}", channel.remoteAddress(), SafeText.escape(problem));
         } else {
-            LOG.debug("Closed the connection of the client {}: {}", channel.remoteAddress(), problem);
+            LOG.debug("Closed the connection of the client {}: {}", channel.remoteAddress(), SafeText.escape(problem));
         }
     }
 }

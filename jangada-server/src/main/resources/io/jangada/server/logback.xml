@@ -1,11 +1,12 @@
 <configuration>
   <!-- One line for each event, to stderr. Server processes set jangada.log.level to INFO; client commands stay quiet. -->
+  <conversionRule conversionWord="safeMessage" class="io.jangada.server.log.SafeMessage"/>
   <turboFilter class="io.jangada.server.log.RepetitionLimit"/>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
       <charset>UTF-8</charset>
-      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %msg%n</pattern>
+      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %safeMessage</pattern>
     </encoder>
   </appender>
   <logger name="io.grpc" level="WARN"/>

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.internal.SafeText;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.util.ArrayDeque;
@@ -132,7 +133,7 @@ final class BulkLink implements Dialer.Events {
             failed(why);
             return;
         }
-        LOG.debug("the connection for snapshots to {} ended: {}", name, why);
+        LOG.debug("the connection for snapshots to {} ended: {}", name, SafeText.escape(why));
         if (ready == connection) {
             ready = null;
         }
@@ -154,7 +155,11 @@ final class BulkLink implements Dialer.Events {
                         "bulk " + name,
                         10,
                         others -> LOG.warn(
-                                "cannot open a connection for snapshots to {}: {}{}{}", name, why, same, others)));
+                                "cannot open a connection for snapshots to {}: {}{}{}",
+                                name,
+                                SafeText.escape(why),
+                                same,
+                                others)));
         pausing = true;
         var unused = dialer.loop()
                 .schedule(

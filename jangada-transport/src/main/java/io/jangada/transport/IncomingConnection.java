@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Frame;
@@ -214,7 +215,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
                                 "closing the connection of node {} from {} because of malformed input: {}{}",
                                 peer,
                                 remote,
-                                what,
+                                SafeText.escape(what),
                                 suffix));
         var unused = ctx.close();
     }
@@ -243,7 +244,8 @@ final class IncomingConnection extends ByteToMessageDecoder {
                 same -> throttle.log(
                         "refused " + host,
                         20,
-                        others -> LOG.warn("refused a connection from {}: {}{}{}", remote, text, same, others)));
+                        others -> LOG.warn(
+                                "refused a connection from {}: {}{}{}", remote, SafeText.escape(text), same, others)));
     }
 
     /** Logs a failed TLS handshake. The other side gets an alert. */
@@ -333,7 +335,12 @@ final class IncomingConnection extends ByteToMessageDecoder {
                     .log(
                             "ended " + subject(),
                             5,
-                            suffix -> LOG.info("connection of node {} from {} ended: {}{}", peer, remote, end, suffix));
+                            suffix -> LOG.info(
+                                    "connection of node {} from {} ended: {}{}",
+                                    peer,
+                                    remote,
+                                    SafeText.escape(end),
+                                    suffix));
         } else if (!ended) {
             ended = true;
             refused("it closed the connection before its greeting");

@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -115,8 +116,8 @@ final class MemberDirectory {
                         "cannot read the address of node {} in the membership, '{}'{}; change the address in the"
                                 + " membership, or add the node to the peers in the configuration of this node{}",
                         node,
-                        text,
-                        why,
+                        SafeText.escape(text),
+                        SafeText.escape(why),
                         suffix));
     }
 

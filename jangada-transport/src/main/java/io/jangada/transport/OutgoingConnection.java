@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
@@ -232,7 +233,10 @@ final class OutgoingConnection extends ByteToMessageDecoder {
                         "identity " + peer,
                         1,
                         suffix -> LOG.error(
-                                "node {} refuses this node because of its incarnation: {}{}", peer, text, suffix));
+                                "node {} refuses this node because of its incarnation: {}{}",
+                                peer,
+                                SafeText.escape(text),
+                                suffix));
         context.config().whenDisowned().accept(text);
     }
 

@@ -176,6 +176,8 @@ final class PeerCertificates {
     private static String describe(Collection<List<?>> names) {
         return names.isEmpty()
                 ? "no host"
-                : names.stream().map(name -> "'" + name.get(1) + "'").collect(Collectors.joining(", "));
+                : names.stream()
+                        .map(name -> CertificateText.quoted(name.get(1)))
+                        .collect(Collectors.joining(", "));
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.internal.SafeText;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.OutgoingConnection.Refusal;
@@ -147,7 +148,10 @@ final class PeerLink implements Dialer.Events {
                         "lost " + peer,
                         5,
                         suffix -> LOG.info(
-                                "lost the connection to {}: {}; connecting again{}", target.name(), why, suffix));
+                                "lost the connection to {}: {}; connecting again{}",
+                                target.name(),
+                                SafeText.escape(why),
+                                suffix));
         if (System.nanoTime() - readySinceNanos >= context.config().timing().backoffMaxNanos()) {
             backoff.reset();
         }
@@ -187,7 +191,7 @@ final class PeerLink implements Dialer.Events {
                         others -> LOG.warn(
                                 "cannot connect to {}: {}{}; trying again{}{}",
                                 target.name(),
-                                why,
+                                SafeText.escape(why),
                                 count,
                                 same,
                                 others)));

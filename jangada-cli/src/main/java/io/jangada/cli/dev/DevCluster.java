@@ -120,7 +120,7 @@ public final class DevCluster {
             }
         }
         if (!problems.isEmpty()) {
-            throw new StartException(String.join("\njangada: ", problems));
+            throw new StartException(problems);
         }
     }
 
@@ -191,8 +191,12 @@ public final class DevCluster {
     private void reportFailure(DevLayout.Node node, int code) {
         List<String> lines = NodeProcess.lastLogLines(node.log(), LOG_LINES);
         if (!started) {
-            throw new StartException("Cannot start the cluster: " + node.name() + " stopped with exit code " + code
-                    + ". The end of its log, " + node.log() + ":\n  " + String.join("\n  ", lines));
+            List<String> message = new ArrayList<>(lines);
+            message.add(
+                    0,
+                    "Cannot start the cluster: " + node.name() + " stopped with exit code " + code
+                            + ". The end of its log, " + node.log() + ":");
+            throw new StartException(message);
         }
         screen.line(node.name() + " stopped with exit code " + code + " and stays down. The end of its log, "
                 + node.log() + ":");

@@ -171,6 +171,7 @@ public final class LabCommand implements Callable<Integer> {
     }
 
     private PrintWriter out() {
-        return spec.commandLine().getOut();
+        // The report has colors, which the writer of the command line would escape.
+        return new PrintWriter(spec.commandLine().getOut(), true);
     }
 }

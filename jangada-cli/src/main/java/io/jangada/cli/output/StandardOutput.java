@@ -1,40 +1,90 @@
 package io.jangada.cli.output;
 
 import com.google.protobuf.ByteString;
+import io.jangada.api.internal.SafeText;
+import io.jangada.server.log.SafeLines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /**
  * Standard output for text and for keys and values, which are bytes.
  *
- * <p>Keys and values are written unchanged, as etcdctl does. If the character set of the terminal is not UTF-8, those
- * that are text in it are converted.
+ * <p>A pipe or file gets keys and values unchanged, as from etcdctl. If the character set of the locale is not UTF-8,
+ * those that are text in it are converted. A terminal gets them {@linkplain SafeText escaped}.
  */
-public final class StandardOutput extends PrintWriter {
+public final class StandardOutput extends SafeLines {
     private static final byte[] LINE_END = System.lineSeparator().getBytes(StandardCharsets.US_ASCII);
 
     private final OutputStream stream;
     private final Charset charset;
+    private final boolean terminal;
 
-    public StandardOutput(OutputStream stream, Charset charset) {
-        super(new OutputStreamWriter(stream, charset), true);
+    public StandardOutput(OutputStream stream, Charset charset, boolean terminal) {
+        super(new OutputStreamWriter(stream, charset));
         this.stream = stream;
         this.charset = charset;
+        this.terminal = terminal;
     }
 
-    /** Prints a key or value and a line end. Writers of other classes, which tests use, receive it as text. */
-    public static void println(PrintWriter out, ByteString bytes) {
-        if (out instanceof StandardOutput standard) {
-            standard.println(bytes);
+    /**
+     * Returns whether the standard output of this process is a terminal. The start script reports that, because
+     * {@link System#console} also depends on the standard input.
+     */
+    public static boolean isTerminal() {
+        return Boolean.getBoolean("jangada.terminal");
+    }
+
+    /** Prints a key and a line end. */
+    public static void printKey(PrintWriter out, ByteString key) {
+        printBytes(out, key, "");
+    }
+
+    /** Prints a value and a line end. A terminal also gets its line feeds and tabs unchanged. */
+    public static void printValue(PrintWriter out, ByteString value) {
+        printBytes(out, value, "\n\t");
+    }
+
+    /** Writers of other classes, which tests use, receive the bytes as text. */
+    private static void printBytes(PrintWriter out, ByteString bytes, String allowedControls) {
+        if (!(out instanceof StandardOutput standard)) {
+            out.print(bytes.toStringUtf8());
+            out.println();
+        } else if (standard.terminal) {
+            standard.printEscaped(bytes, allowedControls);
         } else {
-            out.println(bytes.toStringUtf8());
+            standard.printUnchanged(bytes);
         }
+    }
+
+    /** Prints each byte that is not part of UTF-8 text as {@code \xNN}. */
+    private void printEscaped(ByteString bytes, String allowedControls) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer rest = bytes.asReadOnlyByteBuffer();
+        CharBuffer text = CharBuffer.allocate(bytes.size());
+        StringBuilder line = new StringBuilder();
+        while (rest.hasRemaining()) {
+            CoderResult result = decoder.decode(rest, text.clear(), true);
+            text.flip().codePoints().forEach(character -> {
+                String plain = Character.toString(character);
+                line.append(allowedControls.contains(plain) ? plain : SafeText.escape(plain));
+            });
+            if (result.isError()) {
+                line.append("\\x").append(HexFormat.of().toHexDigits(rest.get()));
+            }
+        }
+        print(line);
+        println();
     }
 
     /** Flushes and returns whether writing has failed, for example because the reader of a pipe has ended. */
@@ -43,7 +93,7 @@ public final class StandardOutput extends PrintWriter {
         return super.checkError() || (stream instanceof PrintStream printed && printed.checkError());
     }
 
-    private void println(ByteString bytes) {
+    private void printUnchanged(ByteString bytes) {
         flush();
         try {
             if (isConvertible(bytes)) {

@@ -1,7 +1,9 @@
 package io.jangada.cli.output;
 
+import io.jangada.api.internal.SafeText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A table of plain text with aligned columns. */
 public final class TextTable {
@@ -11,9 +13,9 @@ public final class TextTable {
         rows.add(List.of(headings));
     }
 
-    /** Adds a row with one cell for each heading. */
+    /** Adds a row with one cell for each heading. Escapes the cells. */
     public void row(String... cells) {
-        rows.add(List.of(cells));
+        rows.add(Stream.of(cells).map(SafeText::escape).toList());
     }
 
     /** Returns the lines of the table, headings first, each indented by two spaces. */

@@ -3,9 +3,9 @@ package io.jangada.server.command;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.NearestName;
 import io.jangada.server.config.OddCharacter;
+import io.jangada.server.log.SafeLines;
 import io.jangada.server.run.StartException;
 import java.io.OutputStreamWriter;
-import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -27,14 +27,16 @@ public final class CommandRunner {
 
     /** Runs the command and ends the process with its exit code. */
     public static void runAndExit(CommandLine line, String... arguments) {
-        line.setErr(new PrintWriter(new OutputStreamWriter(System.err, terminalCharset()), true));
+        line.setErr(new SafeLines(new OutputStreamWriter(System.err, terminalCharset())));
         int code = run(line, arguments);
         line.getOut().flush();
         System.exit(code);
     }
 
-    /** Runs the command and returns its exit code. */
+    /** Runs the command and returns its exit code. The lines that it prints are {@linkplain SafeLines escaped}. */
     public static int run(CommandLine line, String... arguments) {
+        line.setOut(SafeLines.of(line.getOut()));
+        line.setErr(SafeLines.of(line.getErr()));
         Optional<String> problem = ArgumentCheck.problem(arguments);
         if (problem.isPresent()) {
             line.getErr().println("jangada: " + problem.get());
@@ -58,10 +60,9 @@ public final class CommandRunner {
     }
 
     /**
-     * Prints the message of a failure that users can cause and returns its exit code. Throws any other failure again:
-     * it is a bug, and its stack trace is printed.
+     * Prints a failure and returns its exit code. A failure that users cannot cause is a bug and gets a stack trace.
      */
-    public static int report(Exception failure, CommandLine command) throws Exception {
+    public static int report(Exception failure, CommandLine command) {
         if (failure instanceof ConfigException) {
             command.getErr().println("jangada: " + failure.getMessage());
             return ExitCode.USAGE;
@@ -69,7 +70,8 @@ public final class CommandRunner {
         if (failure instanceof StartException refused) {
             return report(refused, command, ExitCode.CANNOT_START);
         }
-        throw failure;
+        failure.printStackTrace(command.getErr());
+        return ExitCode.FAILED;
     }
 
     /** Prints the message, after the stack trace if the cause is an error of Java. Returns the exit code. */
@@ -77,7 +79,11 @@ public final class CommandRunner {
         if (failure.getCause() instanceof Error error) {
             error.printStackTrace(command.getErr());
         }
-        command.getErr().println("jangada: " + failure.getMessage());
+        String prefix = "jangada: ";
+        for (String line : failure.lines()) {
+            command.getErr().println(prefix + line);
+            prefix = "  ";
+        }
         return exitCode;
     }
 

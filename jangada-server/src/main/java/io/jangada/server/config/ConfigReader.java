@@ -248,7 +248,7 @@ public final class ConfigReader {
     private List<HttpUrl> urls(Setting setting) {
         List<HttpUrl> urls = new ArrayList<>();
         for (String part : parts(text(setting))) {
-            urls.add(parse(setting, part, HttpUrl::parse));
+            urls.add(parse(setting, part, HttpUrl::parseInput));
         }
         if (urls.isEmpty()) {
             throw invalid(setting, "it must contain a URL");
@@ -271,7 +271,7 @@ public final class ConfigReader {
             if (equals <= 0) {
                 throw invalid(setting, "'" + part + "' does not have the form n1=http://127.0.0.1:2380");
             }
-            HttpUrl url = parse(setting, part.substring(equals + 1), HttpUrl::parse);
+            HttpUrl url = parse(setting, part.substring(equals + 1), HttpUrl::parseInput);
             named.computeIfAbsent(part.substring(0, equals), unused -> new ArrayList<>())
                     .add(url);
         }

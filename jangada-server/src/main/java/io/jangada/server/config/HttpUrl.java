@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.api.internal.SafeText;
 import java.util.Objects;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Objects;
 public record HttpUrl(boolean secure, String host, int port) {
     private static final String SCHEME = "http://";
     private static final String SECURE_SCHEME = "https://";
+    private static final int MAX_HOST_CHARS = 255;
 
     /** Creates a URL without TLS. */
     public HttpUrl(String host, int port) {
@@ -48,6 +50,22 @@ public record HttpUrl(boolean secure, String host, int port) {
         } catch (NumberFormatException e) {
             throw wrong(text);
         }
+    }
+
+    /**
+     * Parses a URL of a request or a setting, and also checks its host. A stored membership may contain URLs that fail
+     * this check.
+     *
+     * @throws IllegalArgumentException if the text is not such a URL; the message contains an example
+     */
+    public static HttpUrl parseInput(String text) {
+        HttpUrl url = parse(text);
+        // Spaces and commas separate the parts of a member's description.
+        if (url.host.length() > MAX_HOST_CHARS
+                || url.host.codePoints().anyMatch(c -> c == ',' || Character.isSpaceChar(c) || SafeText.isUnsafe(c))) {
+            throw wrong(text);
+        }
+        return url;
     }
 
     private static IllegalArgumentException wrong(String text) {

@@ -1,6 +1,7 @@
 package io.jangada.server.grpc;
 
 import io.grpc.Status;
+import io.jangada.api.internal.SafeText;
 import io.jangada.server.web.Http2Exchange;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -54,7 +55,7 @@ final class GrpcHeaders {
     private static AsciiString message(Status status) {
         String text = status.getDescription() == null ? "" : status.getDescription();
         ByteArrayOutputStream escaped = new ByteArrayOutputStream(text.length() + 16);
-        for (byte character : text.getBytes(StandardCharsets.UTF_8)) {
+        for (byte character : SafeText.escape(text).getBytes(StandardCharsets.UTF_8)) {
             if (character >= ' ' && character <= '~' && character != '%') {
                 escaped.write(character);
             } else {

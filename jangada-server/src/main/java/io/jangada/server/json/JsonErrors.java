@@ -3,10 +3,12 @@ package io.jangada.server.json;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.grpc.Status;
+import io.jangada.api.internal.SafeText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** The errors of the JSON gateway, with the fields of all versions of etcd. */
 final class JsonErrors {
+    private static final int MAX_MESSAGE_CHARS = 2000;
     private static final HttpResponseStatus CLIENT_CLOSED_REQUEST =
             new HttpResponseStatus(499, "Client Closed Request");
 
@@ -53,6 +55,6 @@ final class JsonErrors {
     }
 
     private static String text(Status status) {
-        return String.valueOf(status.getDescription());
+        return SafeText.escape(status.getDescription(), MAX_MESSAGE_CHARS);
     }
 }

@@ -19,6 +19,9 @@ import java.util.List;
 public final class MemberChanges {
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /** A member's description has the peer URLs up to twice, and also the client URLs. */
+    private static final int MAX_PEER_URL_CHARS = MemberInfo.MAX_ADDRESS / 4;
+
     private MemberChanges() {}
 
     /** Returns a new random identity. */
@@ -29,8 +32,12 @@ public final class MemberChanges {
 
     /** Parses the URLs of a request. */
     public static List<HttpUrl> peerUrls(Collection<String> texts) {
+        if (texts.stream().mapToLong(text -> text.length() + 1).sum() > MAX_PEER_URL_CHARS) {
+            throw new ServerException(ServerError.BAD_MEMBER_URLS);
+        }
         try {
-            List<HttpUrl> urls = texts.stream().map(HttpUrl::parse).distinct().toList();
+            List<HttpUrl> urls =
+                    texts.stream().map(HttpUrl::parseInput).distinct().toList();
             if (!urls.isEmpty()) {
                 return urls;
             }

@@ -1,6 +1,7 @@
 package io.jangada.server.run;
 
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
@@ -190,8 +191,7 @@ final class DivergenceCheck {
 
     /** Returns the start of the key without control characters. */
     private static String shortened(Bytes key) {
-        String text = key.toString().replaceAll("\\p{Cntrl}", "?");
-        return text.length() <= 60 ? text : text.substring(0, 60) + "…";
+        return SafeText.escape(key, 60);
     }
 
     private void raise(String detail) {

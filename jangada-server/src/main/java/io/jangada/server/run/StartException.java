@@ -1,15 +1,31 @@
 package io.jangada.server.run;
 
+import java.util.List;
+
 /** Thrown if the server cannot start. The message says why and what to do. */
 public final class StartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final String[] lines;
+
     public StartException(String message) {
-        super(message);
+        this(List.of(message));
     }
 
     public StartException(String message, Throwable cause) {
         super(message, cause);
+        this.lines = new String[] {message};
+    }
+
+    /** Creates an exception whose message has several lines. */
+    public StartException(List<String> lines) {
+        super(String.join("\n", lines));
+        this.lines = lines.toArray(String[]::new);
+    }
+
+    /** Returns the lines of the message. A line break in one of them comes from a value, and must be escaped. */
+    public List<String> lines() {
+        return List.of(lines);
     }
 
     /** Returns an exception whose message consists of {@code what}, the reason, and for known errors, what to do. */

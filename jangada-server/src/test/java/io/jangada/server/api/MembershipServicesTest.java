@@ -113,6 +113,14 @@ class MembershipServicesTest {
         String badUrls = "INVALID_ARGUMENT etcdserver: given member URLs are invalid";
         assertError(() -> cluster.memberAdd(MemberAddRequest.getDefaultInstance()), badUrls);
         assertError(() -> cluster.memberAdd(add("10.0.0.3:2380").build()), badUrls);
+        for (String host : new String[] {"a\nb", "a\033[2J", "a name=b", "a,b", "a" + (char) 0x202e, "a".repeat(300)}) {
+            assertError(() -> cluster.memberAdd(add("http://" + host + ":1").build()), badUrls);
+        }
+        MemberAddRequest.Builder many = MemberAddRequest.newBuilder();
+        for (int port = 1; port < 1000; port++) {
+            many.addPeerURLs("http://a:" + port);
+        }
+        assertError(() -> cluster.memberAdd(many.build()), badUrls);
         assertError(
                 () -> cluster.memberAdd(add("http://10.0.0.2:2380").build()),
                 "FAILED_PRECONDITION etcdserver: Peer URLs already exists");

@@ -176,6 +176,7 @@ class JsonGatewayTest {
         assertInvalid("[]", "must be an object");
         assertInvalid("{'key':'plain text'}", "must be encoded in Base64");
         assertInvalid("{'key':'YQ==','lease':'many'}", "lease is 'many', but must be an integer");
+        assertInvalid("{'lease':'a\\n\\u001b'}", "lease is 'a\\\\n\\\\u001b'");
         assertInvalid("{'key':'YQ=='}{'key':'YQ=='}", "more than one object");
         assertInvalid("{'x':[" + "0,".repeat(1_000_000) + "0]}", "more than 100000 values");
         assertInvalid("{'x':" + "[".repeat(50_000) + "]".repeat(50_000) + "}", "Nesting limit");

@@ -1,5 +1,6 @@
 package io.jangada.transport.tls;
 
+import io.jangada.api.internal.SafeText;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
@@ -110,16 +111,17 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
             return "the authority of " + CertificateText.describe(chain[0]) + " is not valid: " + ofAuthority;
         }
         if (problem.getCause() instanceof CertPathBuilderException) {
-            return CertificateText.describe(chain[0]) + " was signed by '"
-                    + chain[chain.length - 1].getIssuerX500Principal().getName()
-                    + "', which is none of the trusted authorities: "
+            return CertificateText.describe(chain[0]) + " was signed by "
+                    + CertificateText.quoted(
+                            chain[chain.length - 1].getIssuerX500Principal().getName())
+                    + ", which is none of the trusted authorities: "
                     + Arrays.stream(getAcceptedIssuers())
-                            .map(authority ->
-                                    "'" + authority.getSubjectX500Principal().getName() + "'")
+                            .map(authority -> CertificateText.quoted(
+                                    authority.getSubjectX500Principal().getName()))
                             .collect(Collectors.joining(", "))
                     + ". Use a certificate of one of these, or add its authority to the trusted ones";
         }
-        return CertificateText.describe(chain[0]) + " cannot be used: " + problem.getMessage();
+        return CertificateText.describe(chain[0]) + " cannot be used: " + SafeText.escape(problem.getMessage());
     }
 
     /** Returns the authorities that have the name of the issuer of a certificate. */
