@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.model.Compare;
+import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.PutRequest;
@@ -41,6 +43,31 @@ public final class TxnRequests {
      */
     public static boolean isSerializable(TxnRequest request) {
         return all(request, RangeRequest::serializable) && reads(request);
+    }
+
+    /**
+     * Returns the highest number of compares and deletions of ranges that the transaction can execute. Each of them may
+     * read the whole store.
+     */
+    public static int scans(TxnRequest request) {
+        int scans = Math.max(scans(request.success()), scans(request.failure()));
+        for (Compare compare : request.compare()) {
+            scans += compare.rangeEnd().isEmpty() ? 0 : 1;
+        }
+        return scans;
+    }
+
+    private static int scans(List<KvRequest> branch) {
+        int scans = 0;
+        for (KvRequest step : branch) {
+            if (step instanceof TxnRequest txn) {
+                scans += scans(txn);
+            } else if (step instanceof DeleteRangeRequest delete
+                    && !delete.rangeEnd().isEmpty()) {
+                scans++;
+            }
+        }
+        return scans;
     }
 
     private static boolean reads(TxnRequest request) {

@@ -24,9 +24,11 @@ import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Commands that are applied but not yet written to the engine. Each command sees the changes of those before it;
@@ -72,8 +74,13 @@ public final class ApplyBatch implements AutoCloseable {
     public KvResponse apply(long index, long term, KvRequest request) {
         KvResponse response;
         try {
-            KvRequest admitted = RequestAccess.admit(
-                    auth, request, (lease, action) -> LeaseTable.forEachKey(overlay, lease, action));
+            // Many puts of a transaction can name the same lease, whose keys need only one check.
+            Set<Long> checked = new HashSet<>();
+            KvRequest admitted = RequestAccess.admit(auth, request, (lease, action) -> {
+                if (checked.add(lease)) {
+                    LeaseTable.forEachKey(overlay, lease, action);
+                }
+            });
             response = execute(index, admitted);
         } catch (KvException e) {
             response = new KvResponse.Refused(meta.revision(), e.error());

@@ -19,6 +19,7 @@ import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
 import io.jangada.kv.TxnRequests;
 import io.jangada.kv.model.CompactRequest;
+import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
@@ -40,6 +41,12 @@ import java.util.function.Function;
  */
 final class KvService extends KVGrpc.KVImplBase {
     private static final int MAX_KEYS_ON_EVENT_LOOP = 8;
+
+    /**
+     * The limit for compares and deletions of ranges in a transaction. Nesting would permit over 100,000, which no
+     * deadline can interrupt.
+     */
+    private static final int MAX_SCANS = 1_000;
 
     private final RequestGateway<KvResponse> gateway;
     private final KeyValueStore store;
@@ -117,6 +124,9 @@ final class KvService extends KVGrpc.KVImplBase {
         UnaryCall<TxnResponse> call = UnaryCall.begin("txn", observer, limits);
         call.step(() -> {
             io.jangada.kv.model.TxnRequest txn = RequestDecoder.txn(request);
+            if (TxnRequests.scans(txn) > MAX_SCANS) {
+                throw new KvException(KvError.TOO_MANY_OPS);
+            }
             if (TxnRequests.isReadOnly(txn)) {
                 RequestRules.check(txn);
                 read(

@@ -39,6 +39,26 @@ class KvServiceTest {
     }
 
     @Test
+    void aTransactionMayScanAtMostAThousandRanges() {
+        ByteString all = ByteString.copyFrom(new byte[1]);
+        TxnRequest.Builder fifty = TxnRequest.newBuilder();
+        for (int i = 0; i < 25; i++) {
+            fifty.addCompare(Compare.newBuilder().setKey(all).setRangeEnd(all));
+            RequestOp.Builder delete = RequestOp.newBuilder()
+                    .setRequestDeleteRange(
+                            DeleteRangeRequest.newBuilder().setKey(all).setRangeEnd(all));
+            fifty.addSuccess(delete).addFailure(delete);
+        }
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int i = 0; i < 20; i++) {
+            txn.addSuccess(RequestOp.newBuilder().setRequestTxn(fifty));
+        }
+        assertThat(kv.txn(txn.build()).getResponsesCount()).isEqualTo(20);
+        txn.addCompare(Compare.newBuilder().setKey(all).setRangeEnd(all));
+        assertThatThrownBy(() -> kv.txn(txn.build())).hasMessageContaining("too many operations in txn request");
+    }
+
+    @Test
     void anEmptyStoreIsAtRevisionOneAndTheFirstPutGivesTwo() {
         RangeResponse empty = kv.range(range("a").build());
         assertThat(empty.getHeader())
