@@ -35,13 +35,8 @@ public final class PhysicalCompaction {
     private final SpaceReclaim reclaim;
     private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
     private final List<CompletableFuture<Boolean>> reclaimRequests = new ArrayList<>();
-    /** The number of open holds for each compact revision. */
-    private final NavigableMap<Long, Integer> holds = new TreeMap<>();
-
-    private long compactRevision;
-    /** The compact revision, or that of the oldest hold. */
+    private final HistoryHolds holds = new HistoryHolds();
     private long target;
-
     private long done;
     private boolean scheduled;
     private boolean running;
@@ -60,8 +55,7 @@ public final class PhysicalCompaction {
     /** Schedules the removal of all changes before this revision, which is the compact revision of the current view. */
     public void removeBefore(long revision) {
         synchronized (this) {
-            compactRevision = Math.max(compactRevision, revision);
-            target = holds.isEmpty() ? compactRevision : holds.firstKey();
+            target = holds.removableBefore(revision);
             if (done >= target) {
                 return;
             }
@@ -71,8 +65,7 @@ public final class PhysicalCompaction {
 
     /** Keeps the data that later compactions release, until the returned action runs for the first time. */
     public synchronized Runnable hold() {
-        long revision = compactRevision;
-        holds.merge(revision, 1, Integer::sum);
+        long revision = holds.add();
         AtomicBoolean released = new AtomicBoolean();
         return () -> {
             if (!released.getAndSet(true) && release(revision)) {
@@ -81,10 +74,8 @@ public final class PhysicalCompaction {
         };
     }
 
-    /** Removes a hold and returns whether it may have delayed a removal. */
     private synchronized boolean release(long revision) {
-        holds.computeIfPresent(revision, (unused, count) -> count == 1 ? null : count - 1);
-        return revision < compactRevision;
+        return holds.remove(revision);
     }
 
     /**
