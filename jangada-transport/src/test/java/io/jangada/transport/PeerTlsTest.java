@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -214,6 +215,25 @@ class PeerTlsTest {
         assertConnected(first, good("n2"));
         assertThat(first.earliestExpiry()).isEmpty();
         assertThatThrownBy(() -> first.withRevocations(folder)).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    @Tag("long")
+    void anExpiredCertificateResumesNoSessionOfAContext() throws Exception {
+        PeerTls first = PeerTls.ofContext(
+                TlsCredentials.read(files(certificate("n1"), AUTHORITY)).context());
+        Instant end = Instant.now().plusSeconds(10);
+        KeyedCertificate expiring = AUTHORITY.issue(TlsFolder.peer("n2", HOST).withValidity(Instant.EPOCH, end));
+        PeerTls second = PeerTls.ofContext(new ResumingContext(
+                TlsCredentials.read(files(expiring, AUTHORITY)).context()));
+        assertConnected(first, second);
+        Thread.sleep(Math.max(0, Duration.between(Instant.now(), end).toMillis()) + 100);
+        try (TcpTransport t1 = start(N1, first);
+                TcpTransport t2 = start(N2, second)) {
+            log.awaitAny("refused a connection from", "has expired on");
+            assertThat(t1.stats().connectionsAccepted()).isZero();
+            assertThat(t2.stats().connectionsOpened()).isZero();
+        }
     }
 
     @Test
