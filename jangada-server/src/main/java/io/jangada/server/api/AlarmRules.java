@@ -1,6 +1,5 @@
 package io.jangada.server.api;
 
-import io.jangada.api.error.OverloadedException;
 import io.jangada.etcd.election.CampaignRequest;
 import io.jangada.etcd.election.ElectionGrpc;
 import io.jangada.etcd.election.ProclaimRequest;
@@ -15,7 +14,9 @@ import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.alarm.ActiveAlarms;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerError;
+import io.jangada.server.grpc.IncomingCall;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +41,9 @@ final class AlarmRules {
             ElectionGrpc.SERVICE_NAME);
 
     private final ActiveAlarms alarms;
-    private final RejectionCounts rejections;
 
-    AlarmRules(ActiveAlarms alarms, RejectionCounts rejections) {
+    AlarmRules(ActiveAlarms alarms) {
         this.alarms = alarms;
-        this.rejections = rejections;
     }
 
     /** Returns why a message for this service is rejected, or null if it is allowed. */
@@ -57,7 +56,7 @@ final class AlarmRules {
             return ServerError.CORRUPT;
         }
         if (needsSpace(message) && alarms.isQuotaExceeded()) {
-            rejections.count(OverloadedException.Limit.SPACE);
+            IncomingCall.current().charge().refused(Limit.DISK_SPACE);
             return ServerError.NO_SPACE;
         }
         return null;

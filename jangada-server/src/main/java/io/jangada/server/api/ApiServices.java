@@ -3,7 +3,6 @@ package io.jangada.server.api;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthGrpc;
-import io.jangada.api.error.OverloadedException;
 import io.jangada.etcd.admin.AdminGrpc;
 import io.jangada.etcd.election.ElectionGrpc;
 import io.jangada.etcd.lock.LockGrpc;
@@ -13,7 +12,10 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerLimits;
+import io.jangada.server.error.ServerError;
+import io.jangada.server.error.ServerException;
 import io.jangada.server.grpc.GrpcLimits;
 import io.jangada.server.grpc.GrpcServices;
 import java.util.HashMap;
@@ -31,6 +33,9 @@ public final class ApiServices implements GrpcServices.Source {
     /** The number of bytes by which a message may exceed the maximum request size, as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
+    /** Fewer than the limits of the gateway and of the queue for reads. */
+    private static final int BUSY_REQUESTS = 4_000;
+
     /** The services that reflection describes. */
     private static final List<String> DESCRIBED = List.of(
             KVGrpc.SERVICE_NAME,
@@ -45,7 +50,6 @@ public final class ApiServices implements GrpcServices.Source {
             HealthGrpc.SERVICE_NAME);
 
     private final Backend backend;
-    private final RejectionCounts rejections;
     private final OpenStreams streams;
     private final Headers headers;
     private final CallLimits calls;
@@ -53,28 +57,30 @@ public final class ApiServices implements GrpcServices.Source {
     private final Map<String, ServerServiceDefinition> created = new HashMap<>();
     private @Nullable Waiting waiting;
 
-    public ApiServices(Backend backend, RejectionCounts rejections, OpenStreams streams) {
+    public ApiServices(Backend backend, OpenStreams streams) {
         ServerLimits limits = backend.limits();
         this.backend = backend;
-        this.rejections = rejections;
         this.streams = streams;
         this.headers = new Headers(backend.clusterView(), backend.node());
-        this.calls = new CallLimits(limits.requestTimeout(), limits.slowRequest(), backend.memory(), rejections);
+        this.calls = new CallLimits(limits.requestTimeout(), limits.slowRequest());
         this.commands = new Commands(backend);
     }
 
-    /** Returns the maximum size of a message. */
-    public static int maxMessageBytes(Backend backend) {
-        return backend.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES;
+    /** Returns the limits for calls. */
+    public static GrpcLimits limits(Backend backend) {
+        int busyRequests = Math.min(BUSY_REQUESTS, backend.limits().maxPendingRequests() / 4);
+        return new GrpcLimits(
+                backend.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES,
+                method -> requireUser(backend, method),
+                () -> backend.gateway().pending() + backend.readPool().queued() > busyRequests,
+                GrpcErrors::statusOf);
     }
 
-    /** Returns the limits for calls. They count rejected requests in {@code rejections}. */
-    public static GrpcLimits limits(Backend backend, RejectionCounts rejections) {
-        return new GrpcLimits(
-                maxMessageBytes(backend),
-                backend.memory().requests(),
-                () -> rejections.count(OverloadedException.Limit.WORK),
-                GrpcErrors::statusOf);
+    private static void requireUser(Backend backend, String method) {
+        if (method.equals("etcdserverpb.Auth/Authenticate")) {
+            throw new ServerException(ServerError.CREDENTIALS_TOO_LONG);
+        }
+        backend.access().requireUser(Caller.current());
     }
 
     @Override
@@ -117,7 +123,7 @@ public final class ApiServices implements GrpcServices.Source {
     }
 
     private ServerServiceDefinition checked(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(service, new CallChecks(backend, rejections));
+        return ServerInterceptors.intercept(service, new CallChecks(backend));
     }
 
     private Waiting waiting() {

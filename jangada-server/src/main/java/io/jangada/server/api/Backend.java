@@ -11,7 +11,7 @@ import io.jangada.server.gateway.LeaderWatch;
 import io.jangada.server.gateway.MembershipGateway;
 import io.jangada.server.gateway.RequestGateway;
 import io.jangada.server.member.ClusterView;
-import io.jangada.server.memory.ServerMemory;
+import io.jangada.server.memory.Budget;
 
 /** The objects that the services use to access the node and its store. */
 public record Backend(
@@ -24,7 +24,7 @@ public record Backend(
         ReadPool readPool,
         AccessControl access,
         ServerLimits limits,
-        ServerMemory memory,
+        Budget budget,
         Timing timing) {
 
     /** Returns the alarms in force, as this member knows them. */

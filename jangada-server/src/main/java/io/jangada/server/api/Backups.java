@@ -4,12 +4,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.jangada.api.error.OverloadedException;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.backup.BackupHeader;
 import io.jangada.server.backup.BackupWriter;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
 import io.jangada.server.grpc.IncomingCall;
@@ -39,20 +39,18 @@ final class Backups {
     private final KeyValueStore store;
     private final ClusterView clusterView;
     private final Headers headers;
-    private final RejectionCounts rejections;
     private final Semaphore free = new Semaphore(MOST_AT_ONCE);
 
-    Backups(KeyValueStore store, ClusterView clusterView, Headers headers, RejectionCounts rejections) {
+    Backups(KeyValueStore store, ClusterView clusterView, Headers headers) {
         this.store = store;
         this.clusterView = clusterView;
         this.headers = headers;
-        this.rejections = rejections;
     }
 
     /** Starts a backup of the current state. Call it on the event loop of the call. */
     void begin(ServerCallStreamObserver<SnapshotResponse> observer) {
         if (!free.tryAcquire()) {
-            rejections.count(OverloadedException.Limit.WORK);
+            IncomingCall.current().charge().refused(Limit.BACKUPS);
             observer.onError(new StatusRuntimeException(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: this"
                     + " member already sends " + MOST_AT_ONCE
                     + " backups, which is the limit. Wait until one has ended, or use another member")));

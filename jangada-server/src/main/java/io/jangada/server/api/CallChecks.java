@@ -17,10 +17,10 @@ final class CallChecks implements ServerInterceptor {
     private final AlarmRules alarms;
     private final ClusterView clusterView;
 
-    CallChecks(Backend backend, RejectionCounts rejections) {
+    CallChecks(Backend backend) {
         this.access = new CallAccess(backend.access());
         this.metadata = new RequestMetadata(backend.watch());
-        this.alarms = new AlarmRules(backend.alarms(), rejections);
+        this.alarms = new AlarmRules(backend.alarms());
         this.clusterView = backend.clusterView();
     }
 

@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.grpc.IncomingCall;
+import io.jangada.server.memory.Charge;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,10 @@ abstract class ClientStream<A> {
         return observer;
     }
 
+    final Charge charge() {
+        return call.charge();
+    }
+
     final EventLoop eventLoop() {
         return call.eventLoop();
     }
@@ -98,6 +103,7 @@ abstract class ClientStream<A> {
 
     /** Ends the stream with an error. Thread-safe. */
     final void fail(Throwable failure) {
+        GrpcErrors.noteLimit(charge(), GrpcErrors.causeOf(failure));
         fail(GrpcErrors.statusOf(getClass().getSimpleName(), GrpcErrors.causeOf(failure)));
     }
 

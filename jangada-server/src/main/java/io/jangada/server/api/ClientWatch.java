@@ -15,7 +15,11 @@ import java.util.function.Consumer;
 final class ClientWatch {
     private static final long BATCH_BYTES = 1 << 20;
 
+    /** The objects for a watch here and in the store, without its keys. */
+    private static final long OBJECT_BYTES = 1_000;
+
     private final long id;
+    private final long memoryBytes;
     private final byte[] encodedId;
     private final boolean reportsProgress;
     private final EventEncoder.Format format;
@@ -34,6 +38,7 @@ final class ClientWatch {
             StandingPermission permission,
             Consumer<ClientWatch> listener) {
         this.id = id;
+        this.memoryBytes = memoryBytes(options);
         this.encodedId = WatchResponse.newBuilder().setWatchId(id).build().toByteArray();
         this.reportsProgress = options.getProgressNotify();
         this.format = new EventEncoder.Format(
@@ -49,6 +54,16 @@ final class ClientWatch {
                         options.getStartRevision(),
                         options.getPrevKv(),
                         () -> listener.accept(this));
+    }
+
+    /** Returns the memory of a watch. The store copies its keys. */
+    static long memoryBytes(WatchCreateRequest options) {
+        return OBJECT_BYTES
+                + 3L * (options.getKey().size() + options.getRangeEnd().size());
+    }
+
+    long memoryBytes() {
+        return memoryBytes;
     }
 
     /** Returns the first key. An empty key in the request is the start of all keys. */

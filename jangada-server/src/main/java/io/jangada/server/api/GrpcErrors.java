@@ -5,9 +5,11 @@ import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.kv.model.KvException;
 import io.jangada.server.error.ExplainedException;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.MembershipErrors;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
+import io.jangada.server.memory.Charge;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
@@ -26,6 +28,15 @@ final class GrpcErrors {
     static Throwable causeOf(Throwable failure) {
         Throwable inner = failure instanceof CompletionException ? failure.getCause() : null;
         return inner == null ? failure : causeOf(inner);
+    }
+
+    /** Logs and counts a failure if a limit has caused it. */
+    static void noteLimit(Charge call, Throwable failure) {
+        if (failure instanceof RejectedExecutionException) {
+            call.refused(Limit.READ_QUEUE);
+        } else if (failure instanceof ServerException known && known.limit() != null) {
+            call.refused(known.limit());
+        }
     }
 
     /** Returns the status of a call that failed in the service. Logs the failure if it is a bug. */

@@ -62,7 +62,7 @@ final class KvService extends KVGrpc.KVImplBase {
         this.store = backend.store();
         this.headers = headers;
         this.encoder = new ResponseEncoder(headers);
-        this.reads = new StoreReads(backend.readPool(), limits.memory());
+        this.reads = new StoreReads(backend.readPool());
         this.access = backend.access();
         this.limits = limits;
         this.maxRequestBytes = backend.limits().maxRequestBytes();

@@ -23,6 +23,7 @@ import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.memory.Budget.Use;
 import io.jangada.server.memory.ResponseMeter;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         this.headers = headers;
         this.commands = commands;
         this.limits = limits;
-        this.reads = new StoreReads(backend.readPool(), limits.memory());
+        this.reads = new StoreReads(backend.readPool());
         this.streams = streams;
         this.keyChecks = backend.readPool().parts();
     }
@@ -147,6 +148,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     /** The renewals of one client. */
     private final class KeepAliveStream extends RequestStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
         private static final int MAX_PENDING = 1_000;
+        private static final long RENEWAL_BYTES = 400;
 
         private final Caller caller = Caller.current();
         private @Nullable StandingPermission permission;
@@ -164,8 +166,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             long id = request.getID();
             CompletableFuture<Renewal> renewing = renewIfPermitted(id);
             pending++;
+            charge().add(Use.WORK, RENEWAL_BYTES);
             Future<?> unused = renewing.whenComplete((renewal, failure) -> inOrder(() -> {
                 pending--;
+                charge().add(Use.WORK, -RENEWAL_BYTES);
                 if (failure != null) {
                     fail(failure);
                     return;

@@ -61,7 +61,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.limits = limits;
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
-        this.backups = new Backups(backend.store(), backend.clusterView(), headers, limits.rejections());
+        this.backups = new Backups(backend.store(), backend.clusterView(), headers);
         this.wholeStoreReads = backend.readPool().wholeStore();
         this.alarms = backend.alarms();
         this.alarmCalls = new AlarmCalls(store, alarms, commands, backend.access());

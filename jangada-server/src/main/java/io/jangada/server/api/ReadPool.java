@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ReadPool implements AutoCloseable {
     private static final int MAX_WHOLE_STORE_READS = 10;
 
-    private final ExecutorService small;
+    private final ThreadPoolExecutor small;
     private final ExecutorService large;
     private final ExecutorService measured;
     private final ExecutorService parts;
@@ -28,7 +28,7 @@ public final class ReadPool implements AutoCloseable {
         whole = threads("jangada-store-read-", 1, MAX_WHOLE_STORE_READS);
     }
 
-    private static ExecutorService threads(String name, int count, int maxQueued) {
+    private static ThreadPoolExecutor threads(String name, int count, int maxQueued) {
         AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 count, count, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(maxQueued), task -> {
@@ -40,17 +40,22 @@ public final class ReadPool implements AutoCloseable {
         return threads;
     }
 
-    /** Returns the executor for reads that never wait. */
+    /** Returns the number of small reads that wait for a thread. */
+    int queued() {
+        return small.getQueue().size();
+    }
+
+    /** Returns the executor for reads with small responses. */
     Executor small() {
         return small;
     }
 
-    /** Returns the executor for reads that may wait for memory. It runs one at a time. */
+    /** Returns the executor for reads with large responses. It runs one at a time. */
     Executor large() {
         return large;
     }
 
-    /** Returns the executor for reads that find the length of a response. Its tasks never wait. */
+    /** Returns the executor for reads that find the length of a response. */
     Executor measured() {
         return measured;
     }

@@ -1,12 +1,13 @@
 package io.jangada.server.api;
 
+import io.grpc.Status;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.kv.model.RangeScan;
-import io.jangada.server.error.ServerError;
+import io.jangada.server.error.ExplainedException;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerException;
-import io.jangada.server.memory.MemoryReservation;
+import io.jangada.server.memory.Budget.Use;
 import io.jangada.server.memory.ResponseMeter;
-import io.jangada.server.memory.ServerMemory;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,54 +17,43 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Reads the store for responses and limits the memory that they use.
+ * Reads the store for responses, within the budget.
  *
- * <p>Small responses are read at once. If a response turns out to be large, or if memory is short, it is read on a
- * separate thread, one at a time, and waits for memory until the deadline of its call. So large responses delay each
- * other but never a small one.
+ * <p>Small responses are read at once. If a response turns out to be large, it is read on a separate thread, so large
+ * responses delay each other but never a small one. If memory is short, the read is discarded, waits for more memory
+ * than it had reached, and begins again. So no waiting read holds memory or a thread.
  */
 final class StoreReads {
-
     /** The maximum memory of a response that is read at once. Every single key fits. */
     private static final long SMALL_BYTES = 5 << 20;
 
     private final ReadPool threads;
-    private final ServerMemory memory;
 
-    StoreReads(ReadPool threads, ServerMemory memory) {
+    StoreReads(ReadPool threads) {
         this.threads = threads;
-        this.memory = memory;
     }
 
     /** Reads one key on this thread and passes on the result. */
     <A> void readKey(UnaryCall<?> call, Function<ResponseMeter, A> query, Consumer<A> then) {
-        readSmall(call, query, then, () -> readLarge(call, query, then));
+        Read<A> large =
+                new Read<>(call, query, then, threads.large(), call.charge().maxBytes(), () -> tooLarge(call));
+        new Read<>(call, query, then, threads.small(), SMALL_BYTES, large::enqueue).run(0);
     }
 
-    private <A> void readSmall(
-            UnaryCall<?> call, Function<ResponseMeter, A> query, Consumer<A> then, Runnable ifLarge) {
-        ResponseMeter meter = ResponseMeter.upTo(SMALL_BYTES, call::isOpen);
-        A answer;
-        try {
-            answer = query.apply(meter);
-        } catch (ResponseMeter.TooLargeException e) {
-            ifLarge.run();
-            return;
-        }
-        if (call.reserve(memory.smallResponses()).tryReserve(meter.bytes())) {
-            then.accept(answer);
-        } else {
-            ifLarge.run();
-        }
+    private static void tooLarge(UnaryCall<?> call) {
+        call.charge().refused(Limit.RESPONSE_BYTES);
+        throw new ExplainedException(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: the answer needs more than "
+                + (call.charge().maxBytes() >> 20)
+                + " MiB of memory, the limit of this server; read the range in parts (limit)"));
     }
 
     /** Reads a range on another thread and passes on the result on that thread. */
     <A> void readRange(UnaryCall<?> call, Function<ResponseMeter, A> query, Consumer<A> then) {
-        enqueue(threads.small(), call, () -> readKey(call, query, then));
+        enqueue(threads.small(), call, 0, () -> readKey(call, query, then));
     }
 
     /**
-     * Reads a range and sends it. A large response is read while it is sent, if possible.
+     * Reads a range and sends it. A large response is read while it is sent.
      *
      * @param open opens the range for that
      */
@@ -73,21 +63,19 @@ final class StoreReads {
             Supplier<RangeScan> open,
             Headers headers) {
         Consumer<RangeResponse> reply = answer -> call.reply(() -> answer);
-        enqueue(threads.small(), call, () -> readSmall(call, query, reply, () -> stream(call, open, headers)));
+        new Read<>(call, query, reply, threads.small(), SMALL_BYTES, () -> stream(call, open, headers, 0)).enqueue();
     }
 
-    private void stream(UnaryCall<RangeResponse> call, Supplier<RangeScan> open, Headers headers) {
-        MemoryReservation reservation = call.reserve(memory.largeResponses());
-        enqueue(threads.measured(), call, () -> {
-            if (!reservation.tryReserve(StreamedRange.LEAST_MEMORY_BYTES)) {
-                throw new ServerException(ServerError.TOO_MANY_REQUESTS);
-            }
+    private void stream(UnaryCall<RangeResponse> call, Supplier<RangeScan> open, Headers headers, long bytes) {
+        enqueue(threads.measured(), call, bytes, () -> {
             RangeScan scan = open.get();
             StreamedRange range =
                     StreamedRange.measure(scan, headers.at(scan.revision()), threads.parts(), call::isOpen);
-            if (!reservation.tryReserve(range.memoryBytes() - StreamedRange.LEAST_MEMORY_BYTES)) {
+            if (range.memoryBytes() > bytes && !call.charge().tryAdd(Use.WORK, range.memoryBytes() - bytes)) {
                 range.close();
-                throw new ServerException(ServerError.TOO_MANY_REQUESTS);
+                call.charge().add(Use.WORK, -bytes);
+                stream(call, open, headers, range.memoryBytes());
+                return;
             }
             try {
                 call.stream(range);
@@ -98,26 +86,57 @@ final class StoreReads {
         });
     }
 
-    private <A> void readLarge(UnaryCall<?> call, Function<ResponseMeter, A> query, Consumer<A> then) {
-        MemoryReservation reservation = call.reserve(memory.largeResponses());
-        enqueue(threads.large(), call, () -> {
-            ResponseMeter meter =
-                    ResponseMeter.waiting(reservation, memory.maxResponseBytes(), call.deadlineNanos(), call::isOpen);
-            then.accept(query.apply(meter));
-        });
+    /** A read whose response may use this much memory. If it needs more, {@code ifLarger} runs instead. */
+    private record Read<A>(
+            UnaryCall<?> call,
+            Function<ResponseMeter, A> query,
+            Consumer<A> then,
+            Executor queue,
+            long limitBytes,
+            Runnable ifLarger) {
+
+        void enqueue() {
+            StoreReads.enqueue(queue, call, 0, () -> run(0));
+        }
+
+        void run(long chargedBytes) {
+            ResponseMeter meter = new ResponseMeter(call.charge(), chargedBytes, limitBytes);
+            A answer;
+            try {
+                answer = query.apply(meter);
+            } catch (ResponseMeter.TooLargeException e) {
+                meter.release();
+                if (meter.bytes() > limitBytes) {
+                    ifLarger.run();
+                } else {
+                    long bytes = Math.min(limitBytes, meter.bytes() / 2 * 3);
+                    StoreReads.enqueue(queue, call, bytes, () -> run(bytes));
+                }
+                return;
+            }
+            call.metered(meter);
+            then.accept(answer);
+        }
     }
 
-    /** Queues a read. If the call's deadline passes before the read starts, the call is rejected. */
-    private static void enqueue(Executor queue, UnaryCall<?> call, Runnable read) {
-        Future<?> alarm = call.eventLoop()
-                .schedule(
-                        () -> call.fail(new ServerException(ServerError.TOO_MANY_REQUESTS)),
-                        call.deadlineNanos() - System.nanoTime(),
-                        TimeUnit.NANOSECONDS);
-        queue.execute(() -> {
-            if (alarm.cancel(false) && call.isOpen()) {
-                call.step(read);
+    /** Queues a read after the call has got this much memory. If its deadline passes before, the call is rejected. */
+    private static void enqueue(Executor queue, UnaryCall<?> call, long bytes, Runnable read) {
+        Runnable late = () -> call.fail(new ServerException(bytes > 0 ? Limit.MEMORY_WAIT : Limit.READ_QUEUE));
+        if (!call.isOpen()) {
+            late.run();
+            return;
+        }
+        Future<?> alarm =
+                call.eventLoop().schedule(late, call.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+        Runnable start = () -> queue.execute(() -> {
+            if (alarm.cancel(false)) {
+                call.step(call.isOpen() ? read : late);
             }
         });
+        if (bytes == 0) {
+            start.run();
+        } else {
+            call.charge().await(bytes, () -> call.step(start));
+        }
     }
 }

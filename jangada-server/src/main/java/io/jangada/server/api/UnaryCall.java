@@ -9,15 +9,15 @@ import io.jangada.server.auth.Caller;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
 import io.jangada.server.grpc.IncomingCall;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryReservation;
+import io.jangada.server.memory.Charge;
+import io.jangada.server.memory.ResponseMeter;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +41,9 @@ final class UnaryCall<T extends MessageLite> {
     private final Caller caller = Caller.current();
     private final long startNanos = System.nanoTime();
     private final long deadlineNanos;
-    private final long clientMillis;
-    private volatile @Nullable MemoryReservation reservation;
+    /** Releases the memory of the response objects, or of the work for a call that was canceled. */
+    private volatile Runnable release = () -> {};
+
     private volatile boolean executed;
     private volatile boolean ended;
     /** True if the call has ended with its response. Only for the event loop. */
@@ -59,7 +60,7 @@ final class UnaryCall<T extends MessageLite> {
         this.context = context;
         this.eventLoop = context.eventLoop();
         this.limits = limits;
-        this.clientMillis = context.timeoutMillis();
+        long clientMillis = context.timeoutMillis();
         long allowedMillis = limits.requestTimeout().toMillis();
         if (clientMillis > 0) {
             long margin = Math.min(CLIENT_MARGIN_MILLIS, clientMillis / 10);
@@ -112,15 +113,16 @@ final class UnaryCall<T extends MessageLite> {
         endAction = action;
     }
 
-    /** Creates an empty memory reservation for the response and releases a previous one. Thread-safe. */
-    MemoryReservation reserve(MemoryBudget budget) {
-        release();
-        MemoryReservation next = new MemoryReservation(budget);
-        reservation = next;
-        if (ended) {
-            next.close();
+    /** Returns the memory of this call. Thread-safe. */
+    Charge charge() {
+        return context.charge();
+    }
+
+    /** Sets the meter whose memory is released when the response is encoded. Thread-safe. */
+    synchronized void metered(ResponseMeter meter) {
+        if (!ended) {
+            release = meter::release;
         }
-        return next;
     }
 
     /** Runs a step of the call on this thread. If it throws an exception, the call fails with that. */
@@ -159,7 +161,7 @@ final class UnaryCall<T extends MessageLite> {
                 return;
             }
             cancelAction = range::close;
-            UnsentResponse.follow(context, clientMillis, range.bytes(), this::release);
+            UnsentResponse.follow(context, range.bytes());
             range.sendTo(context);
             noteIfSlow("ok");
         });
@@ -180,9 +182,11 @@ final class UnaryCall<T extends MessageLite> {
     void fail(Throwable failure) {
         if (!eventLoop.inEventLoop()) {
             eventLoop.execute(() -> fail(failure));
-        } else if (!ended) {
+        } else if (ended) {
+            release.run();
+        } else {
             Throwable cause = known(GrpcErrors.causeOf(failure));
-            limits.rejections().countIfRejected(cause);
+            GrpcErrors.noteLimit(charge(), cause);
             Status status = GrpcErrors.statusOf(method, cause);
             sendError(appliedAt == 0 ? status : ServerError.appliedWithoutResponse(appliedAt));
         }
@@ -201,17 +205,23 @@ final class UnaryCall<T extends MessageLite> {
         });
     }
 
-    private void cancelled() {
+    /** The command of a canceled call stays in memory until it has an outcome, which the deadline ensures. */
+    private synchronized void cancelled() {
         LOG.debug("the client canceled its call of {}", method);
         ended = true;
+        Charge work = charge().detachWork();
+        Future<?> late = eventLoop.schedule(work::close, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        release = () -> {
+            late.cancel(false);
+            work.close();
+        };
         endAction.run();
         cancelAction.run();
-        release();
-        limits.memory().largeResponses().wake();
     }
 
     private void send(T answer) {
         if (ended) {
+            release.run();
             return;
         }
         ended = true;
@@ -224,25 +234,16 @@ final class UnaryCall<T extends MessageLite> {
             // Encoding failed, most likely for lack of memory. The gRPC library accepts no other response.
             context.end(GrpcErrors.statusOf(method, known(e)));
         }
-        if (reservation != null) {
-            UnsentResponse.follow(context, clientMillis, answer.getSerializedSize(), this::release);
-        }
+        release.run();
+        UnsentResponse.follow(context, answer.getSerializedSize());
         noteIfSlow("ok");
     }
 
     private void sendError(Status status) {
         ended = true;
         endAction.run();
-        release();
         observer.onError(new StatusRuntimeException(status));
         noteIfSlow(String.valueOf(status.getDescription()));
-    }
-
-    private void release() {
-        MemoryReservation held = reservation;
-        if (held != null) {
-            held.close();
-        }
     }
 
     private void noteIfSlow(String outcome) {

@@ -1,20 +1,14 @@
 package io.jangada.server.api;
 
+import io.jangada.server.error.Limit;
 import io.jangada.server.grpc.IncomingCall;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Limits the time in which a client must read its response. If the client is too slow, its connection is closed,
- * because the response uses memory that other clients wait for.
- */
+/** Closes the connection of a client that is too slow for a large response, which can hold a state of the store. */
 final class UnsentResponse {
-    private static final Logger LOG = LoggerFactory.getLogger(UnsentResponse.class);
-
     /**
      * The time limit for clients that set no deadline. One second for each {@link #LEAST_BYTES_PER_SECOND} is added.
      */
@@ -30,32 +24,22 @@ final class UnsentResponse {
 
     private UnsentResponse() {}
 
-    /**
-     * Runs the action when the last byte of the response was sent or the connection was closed.
-     *
-     * @param clientMillis the client's timeout; 0 if it has set none
-     */
-    static void follow(IncomingCall call, long clientMillis, long answerBytes, Runnable whenSent) {
+    /** Starts the time for a response. */
+    static void follow(IncomingCall call, long answerBytes) {
         if (answerBytes < SMALL_BYTES) {
-            call.whenSent(whenSent);
             return;
         }
+        long clientMillis = call.timeoutMillis();
         long allowedMillis = clientMillis > 0
                 ? clientMillis + MARGIN_MILLIS
                 : PATIENCE_MILLIS + 1_000 * answerBytes / LEAST_BYTES_PER_SECOND;
-        Future<?> alarm = call.eventLoop()
-                .schedule(() -> giveUp(call.channel(), answerBytes), allowedMillis, TimeUnit.MILLISECONDS);
-        call.whenSent(() -> {
-            alarm.cancel(false);
-            whenSent.run();
-        });
+        Future<?> alarm = call.eventLoop().schedule(() -> close(call), allowedMillis, TimeUnit.MILLISECONDS);
+        call.whenSent(() -> alarm.cancel(false));
     }
 
-    private static void giveUp(Channel connection, long answerBytes) {
-        LOG.warn(
-                "closing the connection of {}: the client does not read its response of {} bytes",
-                connection.remoteAddress(),
-                answerBytes);
+    private static void close(IncomingCall call) {
+        call.charge().refused(Limit.RESPONSE_TIME);
+        Channel connection = call.channel();
         // Channel.close() would wait until HTTP/2 has sent everything.
         connection.unsafe().close(connection.unsafe().voidPromise());
     }

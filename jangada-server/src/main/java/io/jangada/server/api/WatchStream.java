@@ -12,12 +12,16 @@ import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.WatchBatch;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.error.Limit;
+import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
-import java.util.ArrayDeque;
+import io.jangada.server.memory.Budget.Use;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,22 +38,29 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     private static final long RETRY_MILLIS = 10;
 
+    /** A progress report checks all watches. With more than these, requests that arrive together share one. */
+    private static final int FEW_WATCHES = 100;
+
     private final WatchService service;
     private final Caller caller = Caller.current();
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
     /** The watches that may have changes to deliver. */
-    private final Queue<ClientWatch> queue = new ArrayDeque<>();
+    private final Set<ClientWatch> queue = new LinkedHashSet<>();
     /** The watches that must read earlier changes from the store. One at a time does, to limit the memory. */
-    private final Queue<ClientWatch> lagging = new ArrayDeque<>();
+    private final Set<ClientWatch> lagging = new LinkedHashSet<>();
 
     /** The watches for which the store has reported changes, until the event loop adds them to {@code queue}. */
     private final Queue<ClientWatch> notified = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean notificationScheduled = new AtomicBoolean();
     private boolean readsStore;
+    private boolean awaitsMemory;
     private long nextId;
     /** The store's revision when the client requested a progress report; 0 if it waits for none. */
     private long progressRequestedAt;
+
+    /** The time before which the watches are not checked for a progress report again. */
+    private long nextProgressCheckNanos = System.nanoTime();
 
     private boolean retryScheduled;
     private boolean reportsProgress;
@@ -110,6 +121,11 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             reject(reasonOf(e));
             return;
         }
+        if (!charge().tryAdd(Use.LASTING, ClientWatch.memoryBytes(request))) {
+            charge().refused(Limit.LASTING_MEMORY);
+            reject(ServerError.TOO_MANY_REQUESTS.text());
+            return;
+        }
         ClientWatch watch = new ClientWatch(id, request, service, permission, this::changesAvailable);
         watches.put(id, watch);
         // A client without a start revision resumes after the revision of this header.
@@ -150,15 +166,23 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     private void cancel(long id) {
-        ClientWatch watch = watches.remove(id);
+        ClientWatch watch = watches.get(id);
         if (watch != null) {
-            watch.position().close();
+            remove(watch);
             send(WatchResponse.newBuilder()
                     .setHeader(header(service.store().revision()))
                     .setWatchId(id)
                     .setCanceled(true)
                     .build());
         }
+    }
+
+    private void remove(ClientWatch watch) {
+        watches.remove(watch.id());
+        queue.remove(watch);
+        lagging.remove(watch);
+        watch.position().close();
+        charge().add(Use.LASTING, -watch.memoryBytes());
     }
 
     private ResponseHeader header(long revision) {
@@ -190,8 +214,8 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     @Override
     void ready() {
         try {
-            while (isReady() && !queue.isEmpty()) {
-                ClientWatch watch = queue.remove();
+            while (isReady() && !queue.isEmpty() && hasMemory()) {
+                ClientWatch watch = removeFirst(queue);
                 if (watch.position().readsStore()) {
                     lagging.add(watch);
                 } else {
@@ -207,12 +231,30 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         super.ready();
     }
 
+    private static ClientWatch removeFirst(Set<ClientWatch> watches) {
+        ClientWatch first = watches.iterator().next();
+        watches.remove(first);
+        return first;
+    }
+
+    /** Returns whether the budget permits another response. If not, {@link #ready} is called when it does. */
+    private boolean hasMemory() {
+        if (!awaitsMemory && !charge().tryAdd(Use.WORK, 0)) {
+            awaitsMemory = true;
+            charge().await(0, () -> {
+                awaitsMemory = false;
+                ready();
+            });
+        }
+        return !awaitsMemory;
+    }
+
     /** Reads the next changes of one watch from the store, on another thread. */
     private void readStore() {
-        if (readsStore || !isReady() || lagging.isEmpty()) {
+        if (readsStore || !isReady() || lagging.isEmpty() || !hasMemory()) {
             return;
         }
-        ClientWatch watch = lagging.remove();
+        ClientWatch watch = removeFirst(lagging);
         try {
             service.storeReads().execute(() -> {
                 try {
@@ -244,7 +286,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             return;
         }
         if (batch.compactRevision() != 0) {
-            watches.remove(watch.id());
+            remove(watch);
             send(WatchResponse.newBuilder()
                     .setHeader(header(0))
                     .setWatchId(watch.id())
@@ -270,8 +312,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             watch.permission().check();
             return true;
         } catch (KvException e) {
-            watches.remove(watch.id());
-            watch.position().close();
+            remove(watch);
             send(WatchResponse.newBuilder()
                     .setHeader(header(service.store().revision()))
                     .setWatchId(watch.id())
@@ -286,6 +327,14 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private void reportRequestedProgress() {
         if (progressRequestedAt == 0 || !isReady()) {
             return;
+        }
+        if (watches.size() > FEW_WATCHES) {
+            long now = System.nanoTime();
+            if (now - nextProgressCheckNanos < 0) {
+                retrySoon();
+                return;
+            }
+            nextProgressCheckNanos = now + RETRY_MILLIS * 1_000_000;
         }
         long revision = service.store().revision();
         for (ClientWatch watch : watches.values()) {

@@ -1,6 +1,6 @@
 package io.jangada.server.auth;
 
-import io.jangada.server.error.ServerError;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerException;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -81,7 +81,7 @@ final class PasswordQueue {
         }
         Future<?> unused = job.result().whenComplete((value, failure) -> remove(job));
         if (rejected != null) {
-            rejected.result().completeExceptionally(new ServerException(ServerError.TOO_MANY_REQUESTS));
+            rejected.result().completeExceptionally(new ServerException(Limit.LOGINS));
         }
         if (needsThread) {
             executor.execute(this::runAll);

@@ -201,7 +201,6 @@ public final class ConfigReader {
                 Duration.ofMillis(number(Setting.SLOW_REQUEST, 0, 3_600_000)),
                 (int) number(Setting.MAX_REQUEST_BYTES, 1_024, Limits.DEFAULT.maxCommandBytes()),
                 (int) number(Setting.MAX_PENDING_REQUESTS, 1, 1_000_000),
-                (int) number(Setting.FLOOD_SHARE, 1, 100),
                 parse(
                         Setting.WATCH_PROGRESS_NOTIFY_INTERVAL,
                         text(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL),

@@ -9,7 +9,6 @@ import java.time.Duration;
  * @param slowRequest slower requests are logged; zero disables the log lines
  * @param maxRequestBytes the maximum size of a request
  * @param maxPendingRequests the number of requests in progress above which more are rejected
- * @param floodPercent the part of their time in which event loops read floods while other clients are active
  * @param watchProgressInterval the time after which an idle watch reports its progress, if its client requested that
  * @param webOrigins the web pages whose requests are accepted
  * @param quotaBytes the size of the store above which the cluster rejects puts; 0 without a quota
@@ -19,7 +18,6 @@ public record ServerLimits(
         Duration slowRequest,
         int maxRequestBytes,
         int maxPendingRequests,
-        int floodPercent,
         Duration watchProgressInterval,
         WebOrigins webOrigins,
         long quotaBytes) {}

@@ -43,11 +43,7 @@ public enum Setting {
     SLOW_REQUEST("slow-request", "MS", "500", "Requests that take more milliseconds are logged; 0 disables."),
     MAX_REQUEST_BYTES("max-request-bytes", "BYTES", "1572864", "Maximum size of a request."),
     MAX_PENDING_REQUESTS("max-pending-requests", "COUNT", "20000", "Requests in progress before more are rejected."),
-    FLOOD_SHARE(
-            "flood-share",
-            "PERCENT",
-            "10",
-            "Time for reading floods of requests while other clients are active; 100 for no limit."),
+    FLOOD_SHARE("flood-share", "PERCENT", "10", "Deprecated; has no effect."),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
             "watch-progress-notify-interval",
             "TIME",

@@ -2,6 +2,7 @@ package io.jangada.server.error;
 
 import io.grpc.Status;
 import io.jangada.kv.model.KvError;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The errors with which the server itself rejects or fails a request. Texts that etcd has too are exactly the same,
@@ -85,6 +86,16 @@ public enum ServerError {
 
     public String text() {
         return text;
+    }
+
+    /** Returns the limit that always causes this error, or null. */
+    public @Nullable Limit limit() {
+        return switch (this) {
+            case REQUEST_TOO_LARGE -> Limit.REQUEST_BYTES;
+            case NO_SPACE, NO_SPACE_TO_DELETE -> Limit.DISK_SPACE;
+            case TOO_MANY_FAILED_LOGINS -> Limit.LOGINS;
+            default -> null;
+        };
     }
 
     /** Returns the gRPC status of this error. */

@@ -2,7 +2,7 @@ package io.jangada.server.gateway;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
-import io.jangada.server.error.ServerError;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * Sends client requests to the node.
  *
  * <ul>
- *   <li>During an election, requests wait until their deadline.
+ *   <li>During an election, and while the node is overloaded, requests wait until their deadline.
  *   <li>A command with an unknown outcome is never repeated, unless it is {@linkplain #proposeUrgently urgent}.
  *   <li>The number of requests in progress is limited.
  *   <li>Futures fail with {@link ServerException}. They complete on threads of the node or of the timer, so do not
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 public final class RequestGateway<R> {
 
-    /** If more committed entries than this are not yet applied on this node, writes are rejected, as in etcd. */
+    /** If more committed entries than this are not yet applied on this node, writes wait. */
     private static final long MAX_APPLY_LAG = 5_000;
 
     private final RaftNode<R> node;
@@ -46,11 +46,14 @@ public final class RequestGateway<R> {
      * @param timer checks the deadline
      */
     public CompletableFuture<R> propose(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
+        return admit(() -> proposeUnlessLagging(command), deadlineNanos, timer);
+    }
+
+    private CompletableFuture<R> proposeUnlessLagging(byte[] command) {
         NodeStatus status = node.status();
-        if (status.raft().commitIndex() - status.appliedIndex() > MAX_APPLY_LAG) {
-            return CompletableFuture.failedFuture(new ServerException(ServerError.TOO_MANY_REQUESTS));
-        }
-        return admit(() -> node.propose(command), deadlineNanos, timer);
+        return status.raft().commitIndex() - status.appliedIndex() > MAX_APPLY_LAG
+                ? CompletableFuture.failedFuture(new ServerException(Limit.APPLY_LAG))
+                : node.propose(command);
     }
 
     /**
@@ -78,7 +81,7 @@ public final class RequestGateway<R> {
             Supplier<CompletableFuture<T>> action, long deadlineNanos, ScheduledExecutorService timer) {
         if (pending.incrementAndGet() > maxPending) {
             pending.decrementAndGet();
-            return CompletableFuture.failedFuture(new ServerException(ServerError.TOO_MANY_REQUESTS));
+            return CompletableFuture.failedFuture(new ServerException(Limit.PENDING_REQUESTS));
         }
         return new RetryingRequest<>(action, watch, timer, deadlineNanos)
                 .start(deadlines)

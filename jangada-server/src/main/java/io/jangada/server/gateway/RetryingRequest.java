@@ -11,6 +11,7 @@ import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.step.TransferOutcome;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.MembershipErrors;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
@@ -114,6 +115,12 @@ final class RetryingRequest<T> {
      * {@link MembershipGateway}). A leadership transfer waits for a membership change.
      */
     private static boolean isPassing(@Nullable Throwable failure) {
+        if (failure instanceof OverloadedException overloaded) {
+            return overloaded.limit() == OverloadedException.Limit.WORK;
+        }
+        if (failure instanceof ServerException known) {
+            return known.limit() == Limit.APPLY_LAG;
+        }
         if (failure instanceof ChangeRefusedException change) {
             return change.reason() == ChangeRefusal.INDEX_MISMATCH || MembershipErrors.isPassing(change.reason());
         }
@@ -133,7 +140,7 @@ final class RetryingRequest<T> {
     static Throwable translate(@Nullable Throwable failure) {
         if (failure instanceof OverloadedException overloaded) {
             boolean space = overloaded.limit() == OverloadedException.Limit.SPACE;
-            return new ServerException(space ? ServerError.NO_SPACE : ServerError.TOO_MANY_REQUESTS);
+            return space ? new ServerException(ServerError.NO_SPACE) : new ServerException(Limit.LOG_QUEUE);
         }
         if (failure instanceof CommandTooLargeException) {
             return new ServerException(ServerError.REQUEST_TOO_LARGE);

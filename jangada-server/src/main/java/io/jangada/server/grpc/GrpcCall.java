@@ -8,6 +8,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.error.ServerError;
+import io.jangada.server.memory.Charge;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Http2Exchange;
 import io.netty.buffer.ByteBuf;
@@ -36,9 +37,12 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     /** Larger responses are encoded in the heap, where they are freed as soon as possible. */
     private static final int MAX_POOLED_BYTES = 1 << 20;
 
+    static final Status TRUNCATED = Status.INTERNAL.withDescription("etcdserver: the request has no complete message");
+
     private final Http2Exchange exchange;
     private final ServerMethodDefinition<Q, A> definition;
     private final GrpcLimits limits;
+    private final MessageReader<Q> reader;
     private @Nullable Listener<Q> service;
     /** Sends the next part of a message; null if whole messages are sent. */
     private @Nullable Runnable nextPart;
@@ -56,6 +60,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         this.exchange = exchange;
         this.definition = definition;
         this.limits = limits;
+        this.reader = new MessageReader<>(exchange, definition.getMethodDescriptor(), limits);
     }
 
     static <Q, A> Exchange.Listener begin(
@@ -64,6 +69,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
             return new SingleRequestCall<>(exchange, method, limits);
         }
         RequestStreamCall<Q, A> call = new RequestStreamCall<>(exchange, method, limits);
+        exchange.charge().setReceiving(false);
         call.pass(call::start);
         return call;
     }
@@ -83,6 +89,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     /** Starts the service, which can end the call at once. */
     final Listener<Q> start() {
+        GrpcLimits.admit(getMethodDescriptor(), charge());
         Listener<Q> started = definition.getServerCallHandler().startCall(this, new Metadata());
         service = started;
         started.onReady();
@@ -106,12 +113,27 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         });
     }
 
-    final Q parse(InputStream message) {
-        return definition.getMethodDescriptor().parseRequest(message);
+    final MessageReader<Q> reader() {
+        return reader;
     }
 
     /** Frees the memory of the request. */
-    abstract void release();
+    void release() {
+        reader.close();
+    }
+
+    @Override
+    public final Charge charge() {
+        return exchange.charge();
+    }
+
+    /** A single request that has been passed on may have taken effect, so its client must not get a rejection. */
+    @Override
+    public final void revoked() {
+        if (service == null || !getMethodDescriptor().getType().clientSendsOneMessage()) {
+            end(ServerError.TOO_MANY_REQUESTS.status());
+        }
+    }
 
     @Override
     public final void sendHeaders(Metadata headers) {

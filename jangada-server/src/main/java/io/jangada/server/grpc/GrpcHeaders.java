@@ -19,11 +19,17 @@ final class GrpcHeaders {
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
     private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
+    private static final AsciiString ACCEPT_ENCODING = AsciiString.cached("grpc-accept-encoding");
+    private static final AsciiString GZIP = AsciiString.cached("gzip");
     private static final AsciiString HTTP_OK = AsciiString.cached("200");
     static final AsciiString HAS_LEADER = AsciiString.cached("hasleader");
 
+    /** Clients accept 8 KiB of headers, and a character can need nine bytes. */
+    private static final int MAX_MESSAGE_CHARS = 800;
+
     /** The start of a response with messages. */
-    static final Http2Headers RESPONSE = ReadOnlyHttp2Headers.serverHeaders(false, HTTP_OK, CONTENT_TYPE, GRPC);
+    static final Http2Headers RESPONSE =
+            ReadOnlyHttp2Headers.serverHeaders(false, HTTP_OK, CONTENT_TYPE, GRPC, ACCEPT_ENCODING, GZIP);
 
     private static final Http2Headers SUCCESS = ReadOnlyHttp2Headers.trailers(false, STATUS, AsciiString.cached("0"));
 
@@ -37,7 +43,16 @@ final class GrpcHeaders {
     /** Returns the headers of a response that consists of a status. */
     static Http2Headers withoutMessages(Status status) {
         return ReadOnlyHttp2Headers.serverHeaders(
-                false, HTTP_OK, CONTENT_TYPE, GRPC, STATUS, code(status), MESSAGE, message(status));
+                false,
+                HTTP_OK,
+                CONTENT_TYPE,
+                GRPC,
+                ACCEPT_ENCODING,
+                GZIP,
+                STATUS,
+                code(status),
+                MESSAGE,
+                message(status));
     }
 
     /** Returns the end of a response with messages. */
@@ -54,6 +69,9 @@ final class GrpcHeaders {
     /** Returns the description with all special characters as {@code %XX}. */
     private static AsciiString message(Status status) {
         String text = status.getDescription() == null ? "" : status.getDescription();
+        if (text.length() > MAX_MESSAGE_CHARS) {
+            text = text.substring(0, MAX_MESSAGE_CHARS) + "...";
+        }
         ByteArrayOutputStream escaped = new ByteArrayOutputStream(text.length() + 16);
         for (byte character : SafeText.escape(text).getBytes(StandardCharsets.UTF_8)) {
             if (character >= ' ' && character <= '~' && character != '%') {

@@ -79,13 +79,7 @@ public final class GrpcServices {
         return Exchange.Listener.NONE;
     }
 
-    /** Ends a gRPC call for which there is no memory. Returns false if the request is none. */
-    public boolean reject(Exchange exchange, Status status) {
-        limits.whenRejected().run();
-        if (exchange instanceof Http2Exchange stream && GrpcHeaders.isCall(stream.headers())) {
-            GrpcHeaders.reject(stream, status);
-            return true;
-        }
-        return false;
+    public GrpcLimits limits() {
+        return limits;
     }
 }

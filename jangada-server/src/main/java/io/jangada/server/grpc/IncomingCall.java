@@ -1,6 +1,7 @@
 package io.jangada.server.grpc;
 
 import io.grpc.Status;
+import io.jangada.server.memory.Charge;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AsciiString;
@@ -33,6 +34,9 @@ public interface IncomingCall {
 
     /** The connection of the client. */
     Channel channel();
+
+    /** Returns the memory of this call. Thread-safe. */
+    Charge charge();
 
     default EventLoop eventLoop() {
         return channel().eventLoop();

@@ -1,6 +1,5 @@
 package io.jangada.server.json;
 
-import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Metadata;
@@ -8,16 +7,20 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.jangada.server.grpc.IncomingCall;
+import io.jangada.server.memory.Charge;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Response;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
 import java.io.IOException;
-import java.io.StringWriter;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -38,18 +41,15 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
 
     private final MethodDescriptor<Q, A> method;
     private final Exchange exchange;
-    private final Runnable whenEnded;
     private final boolean streams;
     private Listener<Q> listener = new Listener<>() {};
     private boolean started;
     private boolean cancelled;
     private @Nullable ChannelFuture end;
 
-    /** @param whenEnded called once when the response has ended or the client has left */
-    JsonCall(MethodDescriptor<Q, A> method, Exchange exchange, Runnable whenEnded) {
+    JsonCall(MethodDescriptor<Q, A> method, Exchange exchange) {
         this.method = method;
         this.exchange = exchange;
-        this.whenEnded = whenEnded;
         this.streams = !method.getType().serverSendsOneMessage();
     }
 
@@ -69,12 +69,12 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
 
     @Override
     public void sendMessage(A message) {
-        String json;
-        try {
-            json = PRINTER.print((MessageOrBuilder) message);
-            if (streams) {
-                json = line(json);
-            }
+        // This buffer grows without copies, so the text of a large response exists only once.
+        ByteBuf json = Unpooled.compositeBuffer(Integer.MAX_VALUE);
+        try (Writer text = new OutputStreamWriter(new ByteBufOutputStream(json), StandardCharsets.UTF_8)) {
+            text.append(streams ? "{\"result\":" : "");
+            PRINTER.appendTo((MessageOrBuilder) message, text);
+            text.append(streams ? "}\n" : "");
         } catch (IOException e) {
             throw new IllegalStateException("the response has no JSON form", e);
         }
@@ -86,19 +86,12 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
         sendMessage(method.parseResponse(new ByteBufInputStream(Unpooled.wrappedBuffer(parts))));
     }
 
-    /** Returns the line for a response of a stream. */
-    private static String line(String response) throws IOException {
-        StringWriter line = new StringWriter(response.length() + 16);
-        new JsonWriter(line).beginObject().name("result").jsonValue(response).endObject();
-        return line.append('\n').toString();
-    }
-
-    private void write(int status, String text) {
+    private void write(int status, ByteBuf text) {
         if (!started) {
             started = true;
             exchange.begin(status, Response.JSON, Map.of());
         }
-        exchange.write(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)));
+        exchange.write(text);
     }
 
     @Override
@@ -108,12 +101,12 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
         }
         if (!status.isOk()) {
             int http = JsonErrors.httpStatus(status.getCode()).code();
-            write(http, streams ? JsonErrors.line(status) + "\n" : JsonErrors.body(status));
+            String text = streams ? JsonErrors.line(status) + "\n" : JsonErrors.body(status);
+            write(http, Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)));
         } else if (!started) {
             exchange.begin(200, Response.JSON, Map.of());
         }
         end = exchange.end();
-        whenEnded.run();
         if (!cancelled) {
             listener.onComplete();
         }
@@ -124,13 +117,22 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
         close(status, new Metadata());
     }
 
+    /** Returns whether the response has ended, or the client has left. */
+    boolean isClosed() {
+        return end != null || cancelled;
+    }
+
+    @Override
+    public Charge charge() {
+        return exchange.charge();
+    }
+
     void writable() {
         run(listener::onReady);
     }
 
     void canceled() {
         cancelled = true;
-        whenEnded.run();
         run(listener::onCancel);
     }
 
@@ -141,7 +143,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
 
     @Override
     public boolean isReady() {
-        return end == null && !cancelled && exchange.isWritable();
+        return !isClosed() && exchange.isWritable();
     }
 
     @Override

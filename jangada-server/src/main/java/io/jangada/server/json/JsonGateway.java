@@ -3,10 +3,7 @@ package io.jangada.server.json;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.jangada.server.config.WebOrigins;
-import io.jangada.server.error.ServerError;
 import io.jangada.server.grpc.GrpcServices;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryReservation;
 import io.jangada.server.web.Exchange;
 import io.jangada.server.web.Response;
 import org.jspecify.annotations.Nullable;
@@ -24,21 +21,11 @@ public final class JsonGateway {
                     + " start the server with its origin in --cors");
 
     private final GrpcServices services;
-    private final int maxBodyBytes;
-    private final MemoryBudget memory;
     private final WebOrigins webOrigins;
 
-    /**
-     * Creates a gateway to these services.
-     *
-     * @param maxMessageBytes the maximum size of a request as a gRPC message; its JSON form may be larger
-     * @param memory the memory for requests, until their calls end
-     * @param webOrigins the web pages whose requests are accepted
-     */
-    public JsonGateway(GrpcServices services, int maxMessageBytes, MemoryBudget memory, WebOrigins webOrigins) {
+    /** Creates a gateway to these services, which accepts requests of these web pages. */
+    public JsonGateway(GrpcServices services, WebOrigins webOrigins) {
         this.services = services;
-        this.maxBodyBytes = 2 * maxMessageBytes;
-        this.memory = memory;
         this.webOrigins = webOrigins;
     }
 
@@ -54,23 +41,10 @@ public final class JsonGateway {
         }
         String origin = exchange.header("origin");
         if (origin != null && !webOrigins.allows(origin)) {
-            return reject(exchange, FROM_WEB_PAGE);
+            exchange.respond(Response.json(403, JsonErrors.body(FROM_WEB_PAGE)));
+            return Exchange.Listener.NONE;
         }
-        MemoryReservation reservation = new MemoryReservation(memory);
-        if (!reservation.tryReserve(Math.min(contentLength(exchange), maxBodyBytes))) {
-            return reject(exchange, ServerError.TOO_MANY_REQUESTS.status());
-        }
-        return new JsonRequest<>(exchange, method, reservation, maxBodyBytes);
-    }
-
-    /** Returns the length that the client has announced; the maximum if it has announced none. */
-    private long contentLength(Exchange exchange) {
-        String length = exchange.header("content-length");
-        try {
-            return length == null ? maxBodyBytes : Math.max(0, Long.parseLong(length));
-        } catch (NumberFormatException e) {
-            return maxBodyBytes;
-        }
+        return new JsonRequest<>(exchange, method, services.limits());
     }
 
     private @Nullable ServerMethodDefinition<?, ?> methodAt(String path) {
@@ -81,11 +55,5 @@ public final class JsonGateway {
             }
         }
         return null;
-    }
-
-    private static Exchange.Listener reject(Exchange exchange, Status status) {
-        int http = JsonErrors.httpStatus(status.getCode()).code();
-        exchange.respond(Response.json(http, JsonErrors.body(status)));
-        return Exchange.Listener.NONE;
     }
 }

@@ -5,14 +5,17 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerError;
-import io.jangada.server.memory.MemoryReservation;
+import io.jangada.server.grpc.GrpcLimits;
+import io.jangada.server.grpc.MessageCost;
+import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.memory.Charge;
 import io.jangada.server.web.Exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the JSON of a call and then starts the call.
@@ -21,63 +24,121 @@ import org.slf4j.LoggerFactory;
  * @param <A> the type of the responses
  */
 final class JsonRequest<Q, A> implements Exchange.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(JsonRequest.class);
+    /** The memory for the conversion of a body, as a multiple of its size ({@link JsonRequests}). */
+    private static final int CONVERSION_GROWTH = 8;
 
     private final ServerMethodDefinition<Q, A> definition;
-    private final MemoryReservation reservation;
-    private final int maxBodyBytes;
-    private final ByteBuf body = Unpooled.buffer();
-    private boolean tooLarge;
+    private final MethodDescriptor<Q, A> method;
+    private final GrpcLimits limits;
+    private final Charge charge;
     private final JsonCall<Q, A> call;
+    private final ByteBuf body = Unpooled.buffer(0);
+    private int chargedBytes;
+    /** The reason why the rest of the body is discarded. Many clients read no response before they have sent it. */
+    private @Nullable Status rejection;
 
-    /** @param reservation the memory of the request, which is freed when the call ends */
-    JsonRequest(
-            Exchange exchange,
-            ServerMethodDefinition<Q, A> definition,
-            MemoryReservation reservation,
-            int maxBodyBytes) {
+    private boolean started;
+
+    JsonRequest(Exchange exchange, ServerMethodDefinition<Q, A> definition, GrpcLimits limits) {
         this.definition = definition;
-        this.reservation = reservation;
-        this.maxBodyBytes = maxBodyBytes;
-        this.call = new JsonCall<>(definition.getMethodDescriptor(), exchange, reservation::close);
+        this.method = definition.getMethodDescriptor();
+        this.limits = limits;
+        this.charge = exchange.charge();
+        this.call = new JsonCall<>(method, exchange);
     }
 
-    /** Discards the rest of a request that is too large. Many clients read no response before they have sent it. */
     @Override
     public int received(ByteBuf part) {
         int size = part.readableBytes();
-        tooLarge |= body.readableBytes() + size > maxBodyBytes;
-        if (tooLarge) {
-            body.clear().capacity(0);
-        } else {
-            body.writeBytes(part);
+        charge.moved(size);
+        if (rejection == null) {
+            step(() -> append(part));
         }
         return size;
     }
 
+    private void append(ByteBuf part) {
+        int before = body.readableBytes();
+        int after = before + part.readableBytes();
+        // The JSON form of a message is larger than the message.
+        if (after > 2 * limits.maxMessageBytes()) {
+            charge.refused(Limit.REQUEST_BYTES);
+            throw ServerError.REQUEST_TOO_LARGE.status().asRuntimeException();
+        }
+        if (before <= GrpcLimits.ANONYMOUS_BYTES && after > GrpcLimits.ANONYMOUS_BYTES) {
+            limits.credentials().accept(method.getFullMethodName());
+        }
+        body.writeBytes(part);
+        chargeBody();
+    }
+
+    private void chargeBody() {
+        charge.add(Use.REQUESTS, body.capacity() - chargedBytes);
+        chargedBytes = body.capacity();
+    }
+
+    private void discardBody() {
+        body.clear().capacity(0);
+        chargeBody();
+    }
+
+    private void step(Runnable step) {
+        try {
+            call.run(step);
+        } catch (Throwable e) {
+            discardBody();
+            rejection = e instanceof StatusRuntimeException known
+                    ? known.getStatus()
+                    : limits.errors().statusOf(method.getFullMethodName(), e);
+        }
+    }
+
     @Override
     public void complete() {
-        if (tooLarge) {
-            call.end(ServerError.REQUEST_TOO_LARGE.status());
+        withMemory((long) CONVERSION_GROWTH * body.readableBytes());
+    }
+
+    private void withMemory(long bytes) {
+        Runnable start = () -> {
+            if (rejection == null && !call.isClosed()) {
+                step(() -> start(bytes));
+            }
+            if (rejection != null) {
+                call.end(rejection);
+            }
+        };
+        if (bytes == 0 || charge.tryAdd(Use.WORK, bytes)) {
+            start.run();
+        } else {
+            charge.await(bytes, start);
+        }
+    }
+
+    /** Starts the call, or begins again with more memory if the parsed requests need that. */
+    private void start(long workBytes) {
+        List<ByteBuf> messages = JsonRequests.messages(method, body.duplicate());
+        long needed = messages.stream()
+                .mapToLong(message -> MessageCost.of(method, message, charge))
+                .sum();
+        if (needed > workBytes && !charge.tryAdd(Use.WORK, needed - workBytes)) {
+            charge.add(Use.WORK, -workBytes);
+            withMemory(needed);
             return;
         }
-        MethodDescriptor<Q, A> method = definition.getMethodDescriptor();
-        call.run(() -> {
-            try {
-                List<Q> messages = JsonRequests.read(method, body);
-                call.begin(definition.getServerCallHandler().startCall(call, new Metadata()), messages);
-            } catch (StatusRuntimeException e) {
-                call.end(e.getStatus());
-            } catch (Throwable e) {
-                LOG.error("{} failed with an unexpected error", method.getFullMethodName(), e);
-                call.end(Status.INTERNAL.withDescription("etcdserver: internal error: " + e));
-            }
-        });
-        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
-            // A stream can last for days, and its requests are small.
-            reservation.close();
+        charge.add(Use.WORK, Math.min(0, needed - workBytes));
+        discardBody();
+        GrpcLimits.admit(method, charge);
+        List<Q> requests = JsonRequests.parse(method, messages);
+        started = true;
+        call.begin(definition.getServerCallHandler().startCall(call, new Metadata()), requests);
+    }
+
+    /** A request that has been passed on may have taken effect, so its client must not get a rejection. */
+    @Override
+    public void revoked() {
+        if (!started) {
+            call.end(ServerError.TOO_MANY_REQUESTS.status());
         }
-        body.capacity(0);
     }
 
     @Override
@@ -92,6 +153,7 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
 
     @Override
     public void late() {
+        charge.refused(Limit.REQUEST_TIME);
         call.end(ServerError.TIMED_OUT.status());
     }
 

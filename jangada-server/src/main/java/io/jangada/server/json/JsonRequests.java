@@ -32,8 +32,13 @@ final class JsonRequests {
      * @throws io.grpc.StatusRuntimeException if the body is not a valid request
      */
     static <Q> List<Q> read(MethodDescriptor<Q, ?> method, ByteBuf body) {
+        return parse(method, messages(method, body));
+    }
+
+    /** Parses the result of {@link #messages}. */
+    static <Q> List<Q> parse(MethodDescriptor<Q, ?> method, List<ByteBuf> messages) {
         List<Q> requests = new ArrayList<>();
-        for (ByteBuf message : messages(method, body)) {
+        for (ByteBuf message : messages) {
             requests.add(method.parseRequest(new ByteBufInputStream(message)));
         }
         return requests;

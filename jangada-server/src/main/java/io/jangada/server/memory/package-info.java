@@ -1,4 +1,4 @@
-/** Limits the memory that client requests and their responses use at the same time. */
+/** One budget for all memory that clients make the server hold. */
 @NullMarked
 package io.jangada.server.memory;
 

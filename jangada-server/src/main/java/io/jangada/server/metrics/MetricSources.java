@@ -1,7 +1,6 @@
 package io.jangada.server.metrics;
 
 import io.jangada.api.RaftNode;
-import io.jangada.server.api.RejectionCounts;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -11,14 +10,12 @@ import java.util.function.Supplier;
  *
  * @param expiries when the certificate for each kind of connections expires
  */
-public record MetricSources(
-        LeaderChanges leaderChanges, RejectionCounts rejections, Map<String, Supplier<Instant>> expiries) {
+public record MetricSources(LeaderChanges leaderChanges, Map<String, Supplier<Instant>> expiries) {
 
     /** Starts to count the leader changes of this node. */
-    public static MetricSources of(
-            RaftNode<?> node, RejectionCounts rejections, Map<String, Supplier<Instant>> expiries) {
+    public static MetricSources of(RaftNode<?> node, Map<String, Supplier<Instant>> expiries) {
         LeaderChanges leaderChanges = new LeaderChanges();
         node.onStatusChange(leaderChanges::changed);
-        return new MetricSources(leaderChanges, rejections, Map.copyOf(expiries));
+        return new MetricSources(leaderChanges, Map.copyOf(expiries));
     }
 }

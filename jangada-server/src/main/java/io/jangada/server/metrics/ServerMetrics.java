@@ -7,6 +7,8 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.server.api.Backend;
+import io.jangada.server.error.Limit;
+import io.jangada.server.memory.Budget;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
@@ -14,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Locale;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 
 /**
  * The metrics of one member for Prometheus, read at the time of each request. Metrics that etcd has too have etcd's
@@ -126,13 +129,32 @@ public final class ServerMetrics {
     }
 
     private void registerRefusals() {
+        Budget budget = backend.budget();
         for (OverloadedException.Limit limit : OverloadedException.Limit.values()) {
             counter(
                     "jangada_requests_refused_total",
                     Tags.of("limit", label(limit)),
                     "Client requests that were rejected without effect because of a limit. Space: free disk space."
                             + " Work: all other limits",
-                    () -> sources.rejections().of(limit));
+                    () -> Stream.of(Limit.values())
+                            .filter(each -> (each == Limit.DISK_SPACE) == (limit == OverloadedException.Limit.SPACE))
+                            .mapToLong(budget::refusals)
+                            .sum());
+        }
+        for (Limit limit : Limit.values()) {
+            counter(
+                    "jangada_limit_refusals_total",
+                    Tags.of("limit", limit.label()),
+                    "Connections, calls and watches that a limit has refused or ended",
+                    () -> budget.refusals(limit));
+        }
+        gauge("jangada_client_memory_limit_bytes", "The budget for all memory of clients", budget::limitBytes);
+        for (Budget.Use use : Budget.Use.values()) {
+            gauge(
+                    "jangada_client_memory_bytes",
+                    Tags.of("use", label(use)),
+                    "Memory that is charged to clients",
+                    () -> budget.usedBytes(use));
         }
     }
 

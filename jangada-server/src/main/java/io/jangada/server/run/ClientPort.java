@@ -3,7 +3,6 @@ package io.jangada.server.run;
 import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.Backend;
 import io.jangada.server.api.OpenStreams;
-import io.jangada.server.api.RejectionCounts;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.server.error.ServerError;
@@ -59,12 +58,10 @@ public final class ClientPort implements AutoCloseable {
             Backend backend, List<HttpUrl> urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
         Duration leaderPatience = Duration.ofNanos(3 * backend.timing().electionTimeoutMaxNanos());
         OpenStreams streams = new OpenStreams(backend.watch(), leaderPatience);
-        RejectionCounts rejections = new RejectionCounts();
-        GrpcServices services = new GrpcServices(
-                new ApiServices(backend, rejections, streams), ApiServices.limits(backend, rejections));
+        GrpcServices services = new GrpcServices(new ApiServices(backend, streams), ApiServices.limits(backend));
         ClientTls tls = urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(tlsSettings, urls) : null;
-        ClientRoutes routes = new ClientRoutes(
-                backend, services, MetricSources.of(backend.node(), rejections, expiries(tls, peerTls)));
+        ClientRoutes routes =
+                new ClientRoutes(backend, services, MetricSources.of(backend.node(), expiries(tls, peerTls)));
         List<WebAddress> addresses = urls.stream()
                 .map(url -> new WebAddress(
                         new InetSocketAddress(url.bareHost(), url.port()),
@@ -72,11 +69,8 @@ public final class ClientPort implements AutoCloseable {
                 .toList();
         EventLoopGroup eventLoops = new ClientEventLoops(eventLoopCount(), "jangada-client");
         try {
-            WebServer server = WebServer.start(
-                    eventLoops,
-                    addresses,
-                    routes,
-                    ClientLimits.ofThisMachine(backend.limits().floodPercent()));
+            WebServer server =
+                    WebServer.start(eventLoops, addresses, routes, ClientLimits.ofThisMachine(backend.budget()));
             return new ClientPort(server, services, eventLoops, streams, tls);
         } catch (Throwable e) {
             Future<?> unused = eventLoops.shutdownGracefully();

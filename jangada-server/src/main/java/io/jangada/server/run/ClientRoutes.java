@@ -1,9 +1,7 @@
 package io.jangada.server.run;
 
-import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.Backend;
 import io.jangada.server.config.WebOrigins;
-import io.jangada.server.error.ServerError;
 import io.jangada.server.grpc.GrpcServices;
 import io.jangada.server.http.CrossOriginAccess;
 import io.jangada.server.http.PlainEndpoints;
@@ -55,22 +53,9 @@ final class ClientRoutes implements Routes {
     private synchronized HttpRoutes http() {
         if (http == null) {
             WebOrigins origins = backend.limits().webOrigins();
-            JsonGateway json = new JsonGateway(
-                    grpc, ApiServices.maxMessageBytes(backend), backend.memory().requests(), origins);
+            JsonGateway json = new JsonGateway(grpc, origins);
             http = new HttpRoutes(new CrossOriginAccess(origins), json, new PlainEndpoints(backend, metrics));
         }
         return http;
-    }
-
-    @Override
-    public void reject(Exchange exchange) {
-        if (!grpc.reject(exchange, ServerError.TOO_MANY_REQUESTS.status())) {
-            Routes.super.reject(exchange);
-        }
-    }
-
-    @Override
-    public int backlog() {
-        return backend.gateway().pending();
     }
 }

@@ -16,7 +16,7 @@ import io.jangada.server.gateway.RequestGateway;
 import io.jangada.server.member.ClusterView;
 import io.jangada.server.member.Identity;
 import io.jangada.server.member.MemberAddress;
-import io.jangada.server.memory.ServerMemory;
+import io.jangada.server.memory.Budget;
 import io.jangada.server.port.PortCheck;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
@@ -209,7 +209,7 @@ public final class JangadaServer implements AutoCloseable {
                 readPool,
                 new AccessControl(store, tokens(), config.security().clients().identifiesUsers()),
                 config.limits(),
-                ServerMemory.ofThisMachine(),
+                Budget.ofThisMachine(),
                 config.timing());
     }
 

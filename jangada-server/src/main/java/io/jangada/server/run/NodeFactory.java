@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
+import io.jangada.core.config.Limits;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
@@ -76,6 +77,7 @@ record NodeFactory(
                         .orElse(null))
                 .whenDisowned(whenDisowned)
                 .timing(config.timing())
+                .limits(limitsForHeap())
                 .requestTimeout(config.limits().requestTimeout())
                 .snapshots(new SnapshotPolicy(
                         config.storage().count(), config.storage().bytes()))
@@ -91,6 +93,19 @@ record NodeFactory(
             node.network(network);
         }
         return node.start();
+    }
+
+    /** Returns the default limits, with fewer entries in memory if the heap is small. */
+    private static Limits limitsForHeap() {
+        Limits usual = Limits.DEFAULT;
+        return new Limits(
+                usual.maxCommandBytes(),
+                usual.maxAppendBytes(),
+                usual.maxInflightAppends(),
+                usual.maxInflightBytes(),
+                usual.maxUncommittedBytes(),
+                Math.min(usual.maxTailBytes(), Runtime.getRuntime().maxMemory() / 15),
+                usual.maxPendingReads());
     }
 
     /** Returns how this member connects to others; null without TLS. */

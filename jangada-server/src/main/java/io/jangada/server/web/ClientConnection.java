@@ -1,5 +1,6 @@
 package io.jangada.server.web;
 
+import io.jangada.server.memory.Account;
 import java.time.Duration;
 
 /**
@@ -7,8 +8,8 @@ import java.time.Duration;
  *
  * @param routes selects what handles a request
  * @param sessions all connections
- * @param memory the memory for the calls of this connection
+ * @param account the memory of this connection
  * @param input decides when the bytes of this connection are read
  * @param requestTime the time in which the client must send a whole request
  */
-record ClientConnection(Routes routes, Sessions sessions, CallMemory memory, PacedInput input, Duration requestTime) {}
+record ClientConnection(Routes routes, Sessions sessions, Account account, Input input, Duration requestTime) {}

@@ -1,5 +1,6 @@
 package io.jangada.server.web;
 
+import io.jangada.server.memory.Budget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,15 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The limits for clients. One client address gets at most half of the connections and of the memory.
+ * The limits for connections.
  *
- * @param connections the number of connections
- * @param callBytes the memory for calls in progress: their headers, and the objects of the server for them
+ * @param budget the memory for connections and their calls
+ * @param connections the number of connections; one client address gets at most half of them
  * @param handshake the time in which a new connection must finish the TLS handshake
  * @param request the time in which a client must send a whole request, after its first byte
- * @param floodPercent the part of their time in which event loops read floods while other clients are active
  */
-public record ClientLimits(int connections, long callBytes, Duration handshake, Duration request, int floodPercent) {
+public record ClientLimits(Budget budget, int connections, Duration handshake, Duration request) {
     /** The memory that a connection with TLS needs at least. */
     private static final long CONNECTION_BYTES = 64 << 10;
 
@@ -25,11 +25,10 @@ public record ClientLimits(int connections, long callBytes, Duration handshake, 
     private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
 
     /** Returns limits for the memory of this JVM. Half of the file handles are left for the store. */
-    public static ClientLimits ofThisMachine(int floodPercent) {
+    public static ClientLimits ofThisMachine(Budget budget) {
         long heapBytes = Runtime.getRuntime().maxMemory();
         long connections = Math.min(heapBytes / CONNECTION_BYTES, fileHandles() / 2);
-        return new ClientLimits(
-                (int) Math.min(connections, Integer.MAX_VALUE), heapBytes / 4, HANDSHAKE, REQUEST, floodPercent);
+        return new ClientLimits(budget, (int) Math.min(connections, Integer.MAX_VALUE), HANDSHAKE, REQUEST);
     }
 
     private static long fileHandles() {

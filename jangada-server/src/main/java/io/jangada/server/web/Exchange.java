@@ -1,5 +1,8 @@
 package io.jangada.server.web;
 
+import io.jangada.server.memory.Account;
+import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.memory.Charge;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -7,6 +10,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +23,21 @@ import org.jspecify.annotations.Nullable;
  * client has left.
  */
 public abstract class Exchange {
+    /** The objects of the server for a call, and for each of its headers. */
+    private static final long CALL_BYTES = 1_500;
+
+    private static final long HEADER_BYTES = 128;
+
+    /** A response is written in slices of this size, which show whether its client makes progress. */
+    private static final int SLICE_BYTES = 128 << 10;
+
     private final Map<String, String> commonHeaders = new LinkedHashMap<>(0);
+    private final Charge charge;
     private @Nullable QueryStringDecoder target;
+
+    Exchange(Account account) {
+        this.charge = account.charge(this::revoke);
+    }
 
     /** Receives the content of a request and the events of its exchange. */
     public interface Listener {
@@ -51,9 +68,32 @@ public abstract class Exchange {
          */
         default void late() {}
 
+        /** Called if the budget takes the memory back. The exchange is aborted unless the response ends now. */
+        default void revoked() {}
+
         /** Called if the server stops before the end of the response. The response must end now. */
         default void stopped() {}
     }
+
+    /** Returns the memory of this exchange, which is released when the response is sent or the client has left. */
+    public final Charge charge() {
+        return charge;
+    }
+
+    /** Charges the headers of a request whose content is still to come, and returns their memory. */
+    final long chargeHeaders(Iterator<Map.Entry<CharSequence, CharSequence>> headers) {
+        long bytes = CALL_BYTES;
+        while (headers.hasNext()) {
+            Map.Entry<CharSequence, CharSequence> header = headers.next();
+            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        charge.add(Use.REQUESTS, bytes);
+        charge.setReceiving(true);
+        return bytes;
+    }
+
+    /** Ends the exchange at once, so that its memory becomes free. */
+    abstract void revoke();
 
     public abstract String method();
 
@@ -79,7 +119,17 @@ public abstract class Exchange {
 
     abstract void begin(int status, Map<String, String> headers);
 
-    public abstract void write(ByteBuf part);
+    /** Sends a part of the response, and charges it until it is sent. */
+    public final void write(ByteBuf part) {
+        int bytes = part.readableBytes();
+        charge.sending(bytes);
+        while (part.readableBytes() > SLICE_BYTES) {
+            Future<?> unused = send(part.readRetainedSlice(SLICE_BYTES)).addListener(sent -> charge.moved(SLICE_BYTES));
+        }
+        Future<?> unused = send(part).addListener(sent -> charge.sent(bytes));
+    }
+
+    abstract ChannelFuture send(ByteBuf part);
 
     /** Ends the response. The future completes when the last byte was sent, or if that has failed. */
     public abstract ChannelFuture end();

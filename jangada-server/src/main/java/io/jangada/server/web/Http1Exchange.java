@@ -1,5 +1,7 @@
 package io.jangada.server.web;
 
+import io.jangada.server.memory.Account;
+import io.jangada.server.memory.Budget.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An exchange over an HTTP/1.1 connection, which has one at a time. */
 final class Http1Exchange extends Exchange {
+    /** The codec keeps a buffer for its longest line, so the connection ends after larger headers. */
+    private static final long ORDINARY_HEADER_BYTES = 16 << 10;
+
     private final ChannelHandlerContext context;
     private final HttpRequest request;
     private final Runnable whenEnded;
@@ -28,7 +33,8 @@ final class Http1Exchange extends Exchange {
     private boolean ended;
 
     /** @param whenEnded called when the response has ended */
-    Http1Exchange(ChannelHandlerContext context, HttpRequest request, Runnable whenEnded) {
+    Http1Exchange(ChannelHandlerContext context, Account account, HttpRequest request, Runnable whenEnded) {
+        super(account);
         this.context = context;
         this.request = request;
         this.whenEnded = whenEnded;
@@ -36,7 +42,19 @@ final class Http1Exchange extends Exchange {
     }
 
     void begin(Routes routes) {
+        int targetBytes = request.uri().length();
+        charge().add(Use.REQUESTS, targetBytes);
+        keepAlive &= targetBytes + chargeHeaders(request.headers().iteratorCharSequence()) <= ORDINARY_HEADER_BYTES;
         listener = routes.begin(this);
+    }
+
+    @Override
+    void revoke() {
+        keepAlive = false;
+        if (!begun) {
+            listener.revoked();
+        }
+        Input.closeNow(channel());
     }
 
     Listener listener() {
@@ -103,14 +121,14 @@ final class Http1Exchange extends Exchange {
     }
 
     @Override
-    public void write(ByteBuf part) {
+    ChannelFuture send(ByteBuf part) {
         if (ended) {
             part.release();
-        } else {
-            ChannelFuture unused = context.write(new DefaultHttpContent(part));
-            // The end of a short response follows at once and is sent together with it.
-            context.executor().execute(context::flush);
+            return context.newSucceededFuture();
         }
+        // The end of a short response follows at once and is sent together with it.
+        context.executor().execute(context::flush);
+        return context.write(new DefaultHttpContent(part));
     }
 
     @Override
@@ -119,7 +137,8 @@ final class Http1Exchange extends Exchange {
             return context.newSucceededFuture();
         }
         ended = true;
-        ChannelFuture written = context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+        ChannelFuture written =
+                context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(sent -> charge().close());
         whenEnded.run();
         return written;
     }
@@ -135,6 +154,7 @@ final class Http1Exchange extends Exchange {
             ended = true;
             whenEnded.run();
             listener.canceled();
+            charge().close();
         }
     }
 }

@@ -1,9 +1,13 @@
 package io.jangada.server.web;
 
+import io.jangada.server.error.Limit;
+import io.jangada.server.memory.Account;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.CombinedChannelDuplexHandler;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -11,8 +15,9 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -31,11 +36,15 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
     private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_PART_BYTES = 64 << 10;
     private static final int MAX_WAITING_PARTS = 16;
+    /** A header of four bytes needs objects of this many times its size. */
+    private static final int HEADER_GROWTH = 32;
+
     private static final long LINGER_MILLIS = 200;
 
     private final Routes routes;
     private final Sessions sessions;
-    private final PacedInput input;
+    private final Account account;
+    private final Input input;
     private final RequestTimer timer;
     private final Queue<HttpObject> waiting = new ArrayDeque<>();
     private @Nullable ChannelHandlerContext context;
@@ -49,12 +58,16 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
     Http1Session(ClientConnection connection, RequestTimer timer) {
         this.routes = connection.routes();
         this.sessions = connection.sessions();
+        this.account = connection.account();
         this.input = connection.input();
+        input.setGrowth(HEADER_GROWTH);
         this.timer = timer;
     }
 
-    static HttpServerCodec codec() {
-        return new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_PART_BYTES);
+    /** Netty's combined codec would count "100 Continue" as the response to a request. */
+    static ChannelHandler codec() {
+        return new CombinedChannelDuplexHandler<>(
+                new HttpRequestDecoder(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_PART_BYTES), new HttpResponseEncoder());
     }
 
     @Override
@@ -69,11 +82,6 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
 
     @Override
     public void channelRead(ChannelHandlerContext channel, Object message) {
-        if (message instanceof HttpRequest) {
-            input.countRequest();
-        } else {
-            input.countMessage();
-        }
         if (!(message instanceof HttpObject part)) {
             ReferenceCountUtil.release(message);
         } else if (received && current != null) {
@@ -87,13 +95,17 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
     }
 
     private void handle(HttpObject part) {
+        if (waiting.isEmpty()) {
+            input.decoded();
+        }
         try {
             DecoderResult result = part.decoderResult();
             if (result.isFailure()) {
-                reject(
-                        result.cause() instanceof TooLongFrameException
-                                ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE
-                                : HttpResponseStatus.BAD_REQUEST);
+                boolean large = result.cause() instanceof TooLongFrameException;
+                if (large) {
+                    account.refused(Limit.HEADER_BYTES);
+                }
+                reject(large ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE : HttpResponseStatus.BAD_REQUEST);
                 return;
             }
             if (part instanceof HttpRequest request) {
@@ -107,6 +119,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
                 if (part instanceof LastHttpContent) {
                     received = true;
                     timer.complete();
+                    exchange.charge().setReceiving(false);
                     if (exchange.hasEnded()) {
                         next();
                     } else {
@@ -121,7 +134,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
 
     private void begin(HttpRequest request) {
         received = false;
-        Http1Exchange exchange = new Http1Exchange(context(), request, this::responded);
+        Http1Exchange exchange = new Http1Exchange(context(), account, request, this::responded);
         current = exchange;
         sessions.exchangeBegins();
         exchange.begin(routes);
@@ -201,6 +214,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
     private void late() {
         Http1Exchange exchange = current;
         if (exchange == null) {
+            account.refused(Limit.REQUEST_TIME);
             reject(HttpResponseStatus.REQUEST_TIMEOUT);
         } else if (!received) {
             exchange.closeAfterwards();

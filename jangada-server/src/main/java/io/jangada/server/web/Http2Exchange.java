@@ -1,5 +1,6 @@
 package io.jangada.server.web;
 
+import io.jangada.server.memory.Account;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -7,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.EmptyHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
@@ -22,34 +24,31 @@ public final class Http2Exchange extends Exchange {
     private final Http2Stream stream;
     private final Http2Headers headers;
     private Listener listener = Listener.NONE;
-    /** The memory that is reserved for this exchange. */
-    private int reservedBytes;
-
     private boolean received;
+    private boolean begun;
     private boolean ended;
     private boolean closed;
     private boolean slow;
 
-    Http2Exchange(Http2Session session, Http2Stream stream, Http2Headers headers) {
+    Http2Exchange(Http2Session session, Account account, Http2Stream stream, Http2Headers headers) {
+        super(account);
         this.session = session;
         this.stream = stream;
         this.headers = headers;
     }
 
-    /** Passes the request on if there is memory for it, and returns whether there was. */
-    boolean begin(Routes routes, CallMemory memory) {
-        int bytes = CallMemory.sizeOf(headers);
-        if (!memory.tryReserve(bytes)) {
-            routes.reject(this);
-            return false;
-        }
-        reservedBytes = bytes;
+    void begin(Routes routes) {
+        long unused = chargeHeaders(headers.iterator());
         listener = routes.begin(this);
-        return true;
     }
 
-    int reservedBytes() {
-        return reservedBytes;
+    @Override
+    void revoke() {
+        boolean answered = ended;
+        if (!begun) {
+            listener.revoked();
+        }
+        session.flushAndReset(stream, ended && !answered ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR);
     }
 
     /** Called regularly while the request is not complete. Reports it as late from the second time on. */
@@ -60,8 +59,20 @@ public final class Http2Exchange extends Exchange {
         slow = true;
     }
 
+    /** Passes on a part of the content, and returns for how many bytes the client may send others. */
+    int received(ByteBuf part, boolean last) {
+        received = last;
+        return listener.received(part);
+    }
+
+    /** Returns whether the whole request has arrived. While the listener receives a part, it is the last one then. */
+    public boolean isReceived() {
+        return received;
+    }
+
     void requestEnded() {
         received = true;
+        charge().setReceiving(false);
         listener.complete();
     }
 
@@ -112,6 +123,7 @@ public final class Http2Exchange extends Exchange {
         if (ended || closed) {
             return session.channel().newSucceededFuture();
         }
+        begun = true;
         ended = last;
         if (last && !received && stream.state().remoteSideOpen()) {
             session.discardRest(stream);
@@ -137,12 +149,12 @@ public final class Http2Exchange extends Exchange {
     }
 
     @Override
-    public void write(ByteBuf part) {
+    ChannelFuture send(ByteBuf part) {
         if (ended || closed) {
             part.release();
-        } else {
-            session.write(stream, part);
+            return session.channel().newSucceededFuture();
         }
+        return session.write(stream, part);
     }
 
     @Override
@@ -173,5 +185,6 @@ public final class Http2Exchange extends Exchange {
             ended = true;
             listener.canceled();
         }
+        charge().close();
     }
 }

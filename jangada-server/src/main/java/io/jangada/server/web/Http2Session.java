@@ -56,6 +56,14 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
      */
     private static final long MAX_UNSENT_BYTES = 1 << 20;
 
+    /** The unsent answers to pings and settings above which the connection ends. */
+    private static final int MAX_UNSENT_CONTROL_FRAMES = 200;
+
+    /** Clients cancel calls at their deadlines: all of them, each second, if the cluster has no leader. */
+    private static final int RESET_SECONDS = 5;
+
+    private static final int MAX_RESETS = RESET_SECONDS * MAX_STREAMS;
+
     /** The time in which a client must stop sending a request that has its response. */
     private static final long DISCARD_SECONDS = 10;
 
@@ -93,7 +101,6 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
                 if (exchange != null) {
                     boolean ended = exchange.hasEnded();
                     exchange.streamClosed();
-                    client.memory().release(exchange.reservedBytes());
                     if (!ended) {
                         client.sessions().exchangeEnds();
                     }
@@ -132,9 +139,9 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
                     .initialWindowSize(STREAM_WINDOW_BYTES)
                     .maxHeaderListSize(MAX_HEADER_BYTES)
                     .maxConcurrentStreams(MAX_STREAMS));
-            // Clients cancel calls at their deadlines: thousands per second if the cluster has no leader.
-            decoderEnforceMaxRstFramesPerWindow(0, 0);
-            encoderEnforceMaxRstFramesPerWindow(0, 0);
+            decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_SECONDS);
+            encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_SECONDS);
+            encoderEnforceMaxQueuedControlFrames(MAX_UNSENT_CONTROL_FRAMES);
             return super.build();
         }
 
@@ -202,7 +209,6 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
     @Override
     public void channelInactive(ChannelHandlerContext channel) throws Exception {
         super.channelInactive(channel);
-        client.memory().close();
         client.sessions().closed(this);
     }
 
@@ -210,11 +216,11 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) throws Exception {
         if (event == RequestTimer.LATE) {
-            closeNow();
+            Input.closeNow(channel());
         } else if (!(event instanceof IdleStateEvent)) {
             super.userEventTriggered(channel, event);
         } else if (pinged) {
-            closeNow();
+            Input.closeNow(channel());
         } else {
             pinged = true;
             ChannelFuture unused = encoder().writePing(channel, false, 0, channel.newPromise());
@@ -226,15 +232,10 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) throws Exception {
         if (cause instanceof IOException) {
-            closeNow();
+            Input.closeNow(channel());
         } else {
             super.exceptionCaught(channel, cause);
         }
-    }
-
-    /** Netty's method would wait until the client has received everything. */
-    private void closeNow() {
-        channel().unsafe().close(channel().unsafe().voidPromise());
     }
 
     ChannelFuture write(Http2Stream stream, Http2Headers headers, boolean last) {
@@ -275,16 +276,16 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
      * resets.
      */
     void discardRest(Http2Stream stream) {
-        Future<?> unused = channel().eventLoop().schedule(() -> reset(stream), DISCARD_SECONDS, TimeUnit.SECONDS);
+        Future<?> unused = channel()
+                .eventLoop()
+                .schedule(() -> flushAndReset(stream, Http2Error.NO_ERROR), DISCARD_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void reset(Http2Stream stream) {
+    void flushAndReset(Http2Stream stream, Http2Error error) {
         if (connection().stream(stream.id()) != null) {
-            ChannelFuture unused = resetStream(
-                    context(),
-                    stream.id(),
-                    Http2Error.NO_ERROR.code(),
-                    context().newPromise());
+            flush(context());
+            ChannelFuture unused =
+                    resetStream(context(), stream.id(), error.code(), context().newPromise());
             flushSoon();
         }
     }
@@ -309,10 +310,10 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
         });
     }
 
-    void write(Http2Stream stream, ByteBuf data) {
-        ChannelFuture unused = encoder()
-                .writeData(context(), stream.id(), data, 0, false, context().newPromise());
+    ChannelFuture write(Http2Stream stream, ByteBuf data) {
         flushSoon();
+        return encoder()
+                .writeData(context(), stream.id(), data, 0, false, context().newPromise());
     }
 
     /** Writes to the socket after the actions that the event loop has to run now, as they may have more to write. */
@@ -375,7 +376,6 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
         /** The first frame of a client contains its settings. */
         @Override
         public void onSettingsRead(ChannelHandlerContext channel, Http2Settings settings) {
-            client.input().countMessage();
             RequestTimer timer = channel.pipeline().get(RequestTimer.class);
             if (timer != null) {
                 channel.pipeline().remove(timer);
@@ -383,24 +383,36 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
         }
 
         @Override
+        public void onWindowUpdateRead(ChannelHandlerContext unused, int streamId, int bytes) {
+            client.input().decoded();
+        }
+
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext unused, int streamId, long error) {
+            client.input().decoded();
+        }
+
+        @Override
+        public void onPingAckRead(ChannelHandlerContext unused, long data) {
+            client.input().decoded();
+        }
+
+        @Override
         public void onPingRead(ChannelHandlerContext unused, long data) {
-            client.input().countMessage();
+            client.input().decoded();
         }
 
         @Override
         public void onHeadersRead(
                 ChannelHandlerContext unused, int streamId, Http2Headers headers, int padding, boolean last) {
-            client.input().countRequest();
+            client.input().decoded();
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             if (exchange == null) {
-                exchange = new Http2Exchange(Http2Session.this, stream, headers);
+                exchange = new Http2Exchange(Http2Session.this, client.account(), stream, headers);
                 stream.setProperty(exchangeKey, exchange);
                 client.sessions().exchangeBegins();
-                if (!exchange.begin(client.routes(), client.memory())) {
-                    // The rest of the request usually follows in the same packet. Without it, the stream uses memory.
-                    channel().eventLoop().execute(() -> reset(stream));
-                }
+                exchange.begin(client.routes());
             }
             if (last) {
                 exchange.requestEnded();
@@ -424,12 +436,12 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
 
         @Override
         public int onDataRead(ChannelHandlerContext unused, int streamId, ByteBuf data, int padding, boolean last) {
-            client.input().countMessage();
+            client.input().decoded();
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             int processed = data.readableBytes();
             if (exchange != null && !exchange.hasEnded()) {
-                processed = exchange.listener().received(data);
+                processed = exchange.received(data, last);
                 if (last) {
                     exchange.requestEnded();
                 }

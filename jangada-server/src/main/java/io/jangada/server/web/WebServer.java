@@ -1,6 +1,9 @@
 package io.jangada.server.web;
 
+import io.jangada.server.memory.Account;
+import io.jangada.server.memory.Budget;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -19,8 +22,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Listens for HTTP/1.1 and HTTP/2 on one or more addresses. */
 public final class WebServer implements AutoCloseable {
@@ -35,6 +39,7 @@ public final class WebServer implements AutoCloseable {
      */
     private static final int MAX_READ_BYTES = 16 << 10;
 
+    private static final long LINGER_MILLIS = 200;
     private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
 
     private final Sessions sessions = new Sessions();
@@ -48,9 +53,12 @@ public final class WebServer implements AutoCloseable {
     public static WebServer start(
             EventLoopGroup eventLoops, List<WebAddress> addresses, Routes routes, ClientLimits limits) {
         WebServer server = new WebServer();
-        ConnectionLimit connections = new ConnectionLimit(limits.connections());
-        AddressShares callBytes = new AddressShares(limits.callBytes());
-        FloodControl floods = new FloodControl(limits.floodPercent(), routes::backlog);
+        // The event loops take turns, so the time of the budget stands still while one of them is blocked.
+        limits.budget().tickWith(tick -> {
+            if (!eventLoops.isShuttingDown()) {
+                Future<?> unused = eventLoops.schedule(tick, Budget.TICK_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        });
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
                 .channel(channelType(eventLoops))
@@ -65,16 +73,7 @@ public final class WebServer implements AutoCloseable {
             for (WebAddress address : addresses) {
                 server.listening.add(bootstrap
                         .clone()
-                        .childHandler(new Connecting(
-                                address,
-                                limits,
-                                connections,
-                                channel -> new ClientConnection(
-                                        routes,
-                                        server.sessions,
-                                        new CallMemory(callBytes, addressOf(channel)),
-                                        floods.connected(addressOf(channel), channel.eventLoop()),
-                                        limits.request())))
+                        .childHandler(server.new Connecting(address, routes, limits))
                         .bind(address.address())
                         .syncUninterruptibly()
                         .channel());
@@ -87,28 +86,28 @@ public final class WebServer implements AutoCloseable {
     }
 
     /** Prepares new connections. */
-    private static final class Connecting extends ChannelInitializer<Channel> {
+    private final class Connecting extends ChannelInitializer<Channel> {
         private final WebAddress address;
+        private final Routes routes;
         private final ClientLimits limits;
-        private final ConnectionLimit connections;
-        private final Function<Channel, ClientConnection> parts;
 
-        Connecting(
-                WebAddress address,
-                ClientLimits limits,
-                ConnectionLimit connections,
-                Function<Channel, ClientConnection> parts) {
+        Connecting(WebAddress address, Routes routes, ClientLimits limits) {
             this.address = address;
+            this.routes = routes;
             this.limits = limits;
-            this.connections = connections;
-            this.parts = parts;
         }
 
         @Override
         protected void initChannel(Channel channel) {
-            if (!connections.admit(channel)) {
+            InetAddress remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+            Account account = limits.budget().open(remote, channel.eventLoop(), limits.connections());
+            if (account == null) {
+                ByteBuf answer = EarlyAnswer.of("503 Service Unavailable", "The server has too many connections");
+                Lingering.close(channel.writeAndFlush(answer), LINGER_MILLIS);
                 return;
             }
+            ClientConnection client =
+                    new ClientConnection(routes, sessions, account, new Input(account, channel), limits.request());
             channel.pipeline().addLast(new IdleStateHandler(SILENCE_SECONDS, 0, 0));
             Consumer<ChannelPipeline> tls = address.tls();
             if (tls != null) {
@@ -118,15 +117,9 @@ public final class WebServer implements AutoCloseable {
                         .get(SslHandler.class)
                         .setHandshakeTimeoutMillis(limits.handshake().toMillis());
             }
-            ClientConnection client = parts.apply(channel);
             channel.pipeline()
                     .addLast(client.input(), new RequestTimer(limits.request()), new ProtocolDetector(client));
         }
-    }
-
-    /** Returns the address of the client without its port. */
-    static InetAddress addressOf(Channel channel) {
-        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
     }
 
     /** Returns the type of listening channels for these event loops. */

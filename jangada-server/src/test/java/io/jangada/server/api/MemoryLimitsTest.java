@@ -26,8 +26,9 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.etcd.rpc.TxnRequest;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.ServerMemory;
+import io.jangada.server.error.Limit;
+import io.jangada.server.memory.Budget;
+import io.jangada.server.memory.Budget.Use;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,8 +59,8 @@ class MemoryLimitsTest {
     private static final RangeRequest SORTED =
             EVERYTHING.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND).build();
 
-    /** All large responses together may use 24 MiB, that is, pairs of 12 MiB, because each pair exists twice. */
-    private final TestPort port = new TestPort(ServerMemory.of(64L * MIB, 32L * MIB));
+    /** A response may use 28 MiB, that is, pairs of 14 MiB, because each pair exists twice. */
+    private final TestPort port = new TestPort(new Budget(32 * MIB));
 
     /** With one thread there is one connection, and requests arrive in the order in which they were sent. */
     private final ClientFactory connection =
@@ -74,18 +75,17 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void concurrentLargeReadsSucceedOrAreRejected() throws Exception {
-        // Each read uses 3 of 24 MiB while it is sent, and 1 MiB before.
-        assertThat(readConcurrently(EVERYTHING)).hasSizeGreaterThanOrEqualTo(6);
+    void concurrentLargeReadsWaitForMemory() throws Exception {
+        readConcurrently(EVERYTHING);
     }
 
     @Test
-    void concurrentLargeSortedReadsSucceedOrAreRejected() throws Exception {
-        assertThat(readConcurrently(SORTED)).isNotEmpty();
+    void concurrentLargeSortedReadsWaitForMemory() throws Exception {
+        readConcurrently(SORTED);
     }
 
-    /** Executes 16 reads of 6 MiB at once and returns those that succeeded. Checks that the others were rejected. */
-    private List<String> readConcurrently(RangeRequest request) throws Exception {
+    /** Executes 16 reads of 6 MiB at once. On a slow machine, the last ones can reach their deadline. */
+    private void readConcurrently(RangeRequest request) throws Exception {
         fill(6);
         ExecutorService threads = Executors.newFixedThreadPool(16);
         List<CompletableFuture<String>> readers = new ArrayList<>();
@@ -104,7 +104,7 @@ class MemoryLimitsTest {
                 .allMatch(outcome -> outcome.equals("6 pairs")
                         || outcome.equals("RESOURCE_EXHAUSTED etcdserver: too many requests"));
         assertAllMemoryFree();
-        return outcomes.stream().filter("6 pairs"::equals).toList();
+        assertThat(outcomes).filteredOn("6 pairs"::equals).hasSizeGreaterThanOrEqualTo(request.equals(SORTED) ? 2 : 6);
     }
 
     private String read(RangeRequest request) {
@@ -119,7 +119,7 @@ class MemoryLimitsTest {
     void aResponseLargerThanAllMemoryIsRejectedWithAdvice() throws InterruptedException {
         fill(20);
         assertThat(read(SORTED))
-                .startsWith("RESOURCE_EXHAUSTED etcdserver: the answer needs more than 32 MiB of memory")
+                .startsWith("RESOURCE_EXHAUSTED etcdserver: the answer needs more than 28 MiB of memory")
                 .contains("read the range in parts (limit)");
         RangeResponse part = kv.range(SORTED.toBuilder().setLimit(10).build());
         assertThat(part.getKvsCount()).isEqualTo(10);
@@ -178,7 +178,7 @@ class MemoryLimitsTest {
 
     @Test
     void aClientThatDoesNotReadItsResponseIsDisconnected() throws InterruptedException {
-        checkUnread(SORTED, 20 * MIB);
+        checkUnread(SORTED, 10 * MIB);
     }
 
     @Test
@@ -195,7 +195,7 @@ class MemoryLimitsTest {
                         HttpData.wrap(message(request.toByteArray()))))
                 .split();
         assertThat(untaken.headers().join().get("grpc-status")).isNull();
-        assertThat(port.memory().largeResponses().usedBytes()).isBetween(memoryBytes, memoryBytes + MIB);
+        assertThat(port.memory().usedBytes(Use.WORK)).isGreaterThanOrEqualTo(memoryBytes);
         assertAllMemoryFree();
         assertThatThrownBy(() -> untaken.body().collect().join()).hasRootCauseInstanceOf(ClosedSessionException.class);
         // The store can be closed only if no read uses it.
@@ -219,27 +219,19 @@ class MemoryLimitsTest {
     }
 
     @Test
-    void requestsBeyondTheMemoryLimitAreRejected() throws InterruptedException {
+    void announcedBytesReserveNothing() throws InterruptedException {
         List<HttpRequestWriter> begun = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 100; i++) {
             HttpRequestWriter request = HttpRequest.streaming(headers("KV/Put"));
             HttpResponse unused = web().execute(request);
             request.write(HttpData.wrap(prefix(2 * MIB - 5)));
             begun.add(request);
         }
-        awaitRequestBytes(4 * (2L * MIB - 5));
-        PutRequest large = PutRequest.newBuilder()
-                .setKey(bytes("a"))
-                .setValue(ByteString.copyFrom(new byte[20 << 10]))
-                .build();
-        assertThatThrownBy(() -> kv.put(large))
-                .isInstanceOfSatisfying(StatusRuntimeException.class, e -> assertThat(text(e))
-                        .isEqualTo("RESOURCE_EXHAUSTED etcdserver: too many requests"));
-        // Small requests need no reservation.
-        kv.put(PutRequest.newBuilder().setKey(bytes("a")).build());
+        fill(1);
+        assertThat(port.memory().usedBytes(Use.REQUESTS)).isBetween(100_000L, 400_000L);
+        assertThat(port.memory().refusals(Limit.STALLED_CLIENT)).isZero();
         begun.forEach(HttpRequestWriter::abort);
         assertAllMemoryFree();
-        kv.put(large);
     }
 
     private void fill(int values) {
@@ -252,25 +244,18 @@ class MemoryLimitsTest {
         }
     }
 
-    /** Waits until the server has received the first bytes of requests with this total length. */
-    private void awaitRequestBytes(long bytes) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (port.memory().requests().usedBytes() < bytes) {
-            assertThat(System.nanoTime() - deadline)
-                    .as("waiting for requests of %s bytes", bytes)
-                    .isNegative();
-            Thread.sleep(5);
-        }
+    private void assertAllMemoryFree() throws InterruptedException {
+        awaitFree(port.memory());
     }
 
-    /** Waits until all memory is free: the server ends a call shortly after its client. */
-    private void assertAllMemoryFree() throws InterruptedException {
-        ServerMemory memory = port.memory();
-        for (MemoryBudget budget : List.of(memory.requests(), memory.smallResponses(), memory.largeResponses())) {
-            long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-            assertThat(budget.await(budget.limitBytes(), 0, deadline, () -> true))
-                    .isTrue();
-            budget.release(budget.limitBytes());
+    /** Waits until no call holds memory: the server ends a call shortly after its client. */
+    static void awaitFree(Budget budget) throws InterruptedException {
+        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (budget.usedBytes(Use.REQUESTS) != 0 || budget.usedBytes(Use.WORK) != 0) {
+            assertThat(System.nanoTime() - deadline)
+                    .as("waiting for free memory")
+                    .isNegative();
+            Thread.sleep(5);
         }
     }
 

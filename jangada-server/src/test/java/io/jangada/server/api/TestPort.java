@@ -23,7 +23,7 @@ import io.jangada.server.gateway.MembershipGateway;
 import io.jangada.server.gateway.RequestGateway;
 import io.jangada.server.member.ClusterView;
 import io.jangada.server.member.MemberAddress;
-import io.jangada.server.memory.ServerMemory;
+import io.jangada.server.memory.Budget;
 import io.jangada.server.run.ClientPort;
 import java.time.Duration;
 import java.util.List;
@@ -38,40 +38,33 @@ public final class TestPort implements AutoCloseable {
     private final KeyValueStore store = KeyValueStore.inMemory();
     private final FakeNode<KvResponse> node = new FakeNode<>(SELF, store);
     private final ReadPool readPool = new ReadPool(2, 100);
-    private final ServerMemory memory;
+    private final Budget memory;
     private final AccessControl access =
             new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5))), false);
     private final ClientPort port;
 
     public TestPort() {
-        this(ServerMemory.ofThisMachine(), WebOrigins.NONE);
+        this(Budget.ofThisMachine(), WebOrigins.NONE);
     }
 
     /** Creates a port that accepts requests of these web pages. */
     public TestPort(WebOrigins webOrigins) {
-        this(ServerMemory.ofThisMachine(), webOrigins);
+        this(Budget.ofThisMachine(), webOrigins);
     }
 
-    /** Creates a port with these memory limits. */
-    TestPort(ServerMemory memory) {
+    /** Creates a port with this budget. */
+    TestPort(Budget memory) {
         this(memory, WebOrigins.NONE);
     }
 
-    private TestPort(ServerMemory memory, WebOrigins webOrigins) {
+    private TestPort(Budget memory, WebOrigins webOrigins) {
         this.memory = memory;
         store.responses().enable();
         node.become(members(0x9));
         ClusterView clusterView = new ClusterView(
                 new ClusterId(0xcafe), SELF, () -> node.status().raft().membership());
         ServerLimits limits = new ServerLimits(
-                Duration.ofSeconds(5),
-                Duration.ofSeconds(1),
-                1_572_864,
-                100,
-                10,
-                Duration.ofMillis(200),
-                webOrigins,
-                0);
+                Duration.ofSeconds(5), Duration.ofSeconds(1), 1_572_864, 100, Duration.ofMillis(200), webOrigins, 0);
         LeaderWatch watch = new LeaderWatch(node);
         RequestGateway<KvResponse> gateway = new RequestGateway<>(node, watch, limits.maxPendingRequests());
         Backend backend = new Backend(
@@ -110,7 +103,7 @@ public final class TestPort implements AutoCloseable {
         return node;
     }
 
-    ServerMemory memory() {
+    Budget memory() {
         return memory;
     }
 

@@ -12,8 +12,8 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.server.grpc.GrpcLimits;
 import io.jangada.server.grpc.GrpcServices;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.ServerMemory;
+import io.jangada.server.memory.Budget;
+import io.jangada.server.memory.Budget.Use;
 import io.jangada.server.web.ClientLimits;
 import io.jangada.server.web.WebAddress;
 import io.jangada.server.web.WebServer;
@@ -35,9 +35,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a call ends with an error that explains it, wherever and with whatever exception it fails. */
 class UnaryCallTest {
-    private final ServerMemory memory = ServerMemory.ofThisMachine();
-    private final CallLimits limits =
-            new CallLimits(Duration.ofSeconds(5), Duration.ZERO, memory, new RejectionCounts());
+    private final Budget memory = Budget.ofThisMachine();
+    private final CallLimits limits = new CallLimits(Duration.ofSeconds(5), Duration.ZERO);
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private @Nullable WebServer server;
 
@@ -72,7 +71,7 @@ class UnaryCallTest {
     @Test
     void aResponseThatCannotBeEncodedIsReplacedByAnError() throws InterruptedException {
         KVGrpc.KVBlockingStub kv = serve(unencodable(new OutOfMemoryError("Cannot reserve memory")), call -> {
-            assertThat(call.reserve(memory.smallResponses()).tryReserve(100)).isTrue();
+            assertThat(call.charge().tryAdd(Use.WORK, 100)).isTrue();
             call.reply(PutResponse::getDefaultInstance);
         });
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
@@ -83,7 +82,7 @@ class UnaryCallTest {
     @Test
     void anExceptionWhileTheResponseIsEncodedIsReturnedToTheClient() throws InterruptedException {
         KVGrpc.KVBlockingStub kv = serve(unencodable(new IndexOutOfBoundsException("é, 100%")), call -> {
-            assertThat(call.reserve(memory.smallResponses()).tryReserve(100)).isTrue();
+            assertThat(call.charge().tryAdd(Use.WORK, 100)).isTrue();
             call.reply(PutResponse::getDefaultInstance);
         });
         assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
@@ -113,9 +112,7 @@ class UnaryCallTest {
 
     /** The server releases the memory shortly after the client has its response. */
     private void assertMemoryFree() throws InterruptedException {
-        MemoryBudget budget = memory.smallResponses();
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        assertThat(budget.await(budget.limitBytes(), 0, deadline, () -> true)).isTrue();
+        MemoryLimitsTest.awaitFree(memory);
     }
 
     @Test
@@ -151,12 +148,12 @@ class UnaryCallTest {
                                 (request, observer) -> service.accept(UnaryCall.begin("put", observer, limits))))
                 .build();
         GrpcServices services = new GrpcServices(
-                name -> puts, new GrpcLimits(1 << 20, memory.requests(), () -> {}, GrpcErrors::statusOf));
+                name -> puts, new GrpcLimits(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf));
         server = WebServer.start(
                 eventLoops,
                 List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
                 exchange -> Objects.requireNonNull(services.begin(exchange)),
-                ClientLimits.ofThisMachine(10));
+                ClientLimits.ofThisMachine(memory));
         return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port())
                 .responseTimeout(Duration.ofSeconds(10))
                 .build(KVGrpc.KVBlockingStub.class);

@@ -96,7 +96,6 @@ class RequestGatewayTest {
     @Test
     void everyOtherFailureOfTheNodeHasItsError() {
         Map<RaftException, ServerError> table = Map.of(
-                new OverloadedException("full"), ServerError.TOO_MANY_REQUESTS,
                 new OverloadedException(OverloadedException.Limit.SPACE, "no room"), ServerError.NO_SPACE,
                 new CommandTooLargeException("large"), ServerError.REQUEST_TOO_LARGE,
                 new NodeClosedException("closed"), ServerError.STOPPED,
@@ -133,9 +132,16 @@ class RequestGatewayTest {
     }
 
     @Test
-    void writesAreRejectedWhileApplyingLagsFarBehind() {
+    void writesWaitWhileTheNodeIsOverloaded() throws Exception {
+        node.failNext(new OverloadedException("full"));
+        assertThat(propose(Duration.ofSeconds(30)).get(10, TimeUnit.SECONDS)).startsWith("applied");
+        assertThat(node.calls()).isEqualTo(2);
+    }
+
+    @Test
+    void writesAreRejectedIfApplyingLagsFarBehindUntilTheirDeadline() {
         node.lagBehind(5_001);
-        assertFailure(propose(Duration.ofSeconds(30)), ServerError.TOO_MANY_REQUESTS);
+        assertFailure(propose(Duration.ofMillis(100)), ServerError.TOO_MANY_REQUESTS);
         assertThat(node.calls()).isZero();
     }
 

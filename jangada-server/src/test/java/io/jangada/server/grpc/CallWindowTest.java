@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.KVGrpc;
-import io.jangada.etcd.rpc.LeaseGrantRequest;
-import io.jangada.etcd.rpc.LeaseGrantResponse;
-import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
-import io.jangada.server.memory.MemoryBudget;
+import io.jangada.etcd.rpc.WatchGrpc;
+import io.jangada.etcd.rpc.WatchRequest;
+import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.server.memory.Budget;
 import io.jangada.server.web.ClientLimits;
 import io.jangada.server.web.Http2Frames;
 import io.jangada.server.web.WebAddress;
@@ -32,6 +32,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends more writes than the server executes at the same time for one connection. The service does not answer them. */
 class CallWindowTest {
@@ -40,14 +42,15 @@ class CallWindowTest {
     private static final byte[] EMPTY = {};
 
     private final BlockingQueue<StreamObserver<PutResponse>> puts = new LinkedBlockingQueue<>();
-    private final BlockingQueue<LeaseGrantRequest> grants = new LinkedBlockingQueue<>();
+    private final BlockingQueue<StreamObserver<WatchResponse>> watches = new LinkedBlockingQueue<>();
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private volatile boolean busy;
     private final GrpcServices services = services();
     private final WebServer server = WebServer.start(
             eventLoops,
             List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
             exchange -> Objects.requireNonNull(services.begin(exchange)),
-            new ClientLimits(10, 64 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
+            new ClientLimits(new Budget(256 << 20), 10, Duration.ofSeconds(10), Duration.ofSeconds(60)));
 
     private GrpcServices services() {
         KVGrpc.KVImplBase kv = new KVGrpc.KVImplBase() {
@@ -56,15 +59,27 @@ class CallWindowTest {
                 puts.add(observer);
             }
         };
-        LeaseGrpc.LeaseImplBase leases = new LeaseGrpc.LeaseImplBase() {
+        WatchGrpc.WatchImplBase watch = new WatchGrpc.WatchImplBase() {
             @Override
-            public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
-                grants.add(request);
+            public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> observer) {
+                watches.add(observer);
+                return new Ignoring();
             }
         };
         return new GrpcServices(
-                Map.of(KVGrpc.SERVICE_NAME, kv.bindService(), LeaseGrpc.SERVICE_NAME, leases.bindService())::get,
-                new GrpcLimits(1_000, new MemoryBudget(1_000), () -> {}, (call, failure) -> Status.INTERNAL));
+                Map.of(KVGrpc.SERVICE_NAME, kv.bindService(), WatchGrpc.SERVICE_NAME, watch.bindService())::get,
+                new GrpcLimits(1_000, method -> {}, () -> busy, (call, failure) -> Status.INTERNAL));
+    }
+
+    private static final class Ignoring implements StreamObserver<WatchRequest> {
+        @Override
+        public void onNext(WatchRequest request) {}
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
     }
 
     @AfterEach
@@ -89,17 +104,19 @@ class CallWindowTest {
         }
     }
 
-    @Test
-    void furtherCallsWaitAndOtherConnectionsDoNot() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"false, 1000", "true, 8"})
+    void furtherCallsWaitAndOtherConnectionsDoNot(boolean serverIsBusy, int window) throws Exception {
+        busy = serverIsBusy;
         Http2Frames frames = new Http2Frames().begin();
         for (int i = 0; i < CALLS; i++) {
             frames.headers(2 * i + 1, "KV/Put").request(2 * i + 1, EMPTY);
         }
-        // Calls of other services are not limited, so this one shows that the server has read all before it.
-        frames.headers(2 * CALLS + 1, "Lease/LeaseGrant").request(2 * CALLS + 1, EMPTY);
+        // Streams are not limited, so this one shows that the server has read all before it.
+        frames.headers(2 * CALLS + 1, "Watch/Watch");
         try (Socket greedy = connect(frames)) {
-            assertThat(grants.poll(20, TimeUnit.SECONDS)).isNotNull();
-            assertThat(puts).hasSize(WINDOW);
+            assertThat(watches.poll(20, TimeUnit.SECONDS)).isNotNull();
+            assertThat(puts).hasSize(window);
             try (Socket other =
                     connect(new Http2Frames().begin().headers(1, "KV/Put").request(1, EMPTY))) {
                 assertThat(other.isConnected() && greedy.isConnected()).isTrue();

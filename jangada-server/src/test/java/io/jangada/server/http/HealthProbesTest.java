@@ -2,7 +2,6 @@ package io.jangada.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.Damage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -12,6 +11,8 @@ import io.jangada.etcd.rpc.AlarmResponse;
 import io.jangada.etcd.rpc.AlarmType;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.server.api.TestPort;
+import io.jangada.server.error.Limit;
+import io.jangada.server.error.ServerException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -78,7 +79,7 @@ class HealthProbesTest {
 
     @Test
     void withoutAMajorityTheMemberIsLiveButNotReady() throws Exception {
-        port.node().failNext(new OverloadedException("full"));
+        port.node().failNext(new ServerException(Limit.PENDING_REQUESTS));
         assertThat(get("/livez")).isEqualTo("200 ok\n");
         assertThat(get("/readyz?exclude=data_corruption&exclude=serializable_read&exclude=non_learner"))
                 .isEqualTo("503 [-]linearizable_read failed: etcdserver: too many requests\n");

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.DiskStatus;
 import io.jangada.api.StorageSpace;
-import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.server.api.TestPort;
+import io.jangada.server.error.Limit;
+import io.jangada.server.error.ServerException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -60,7 +61,7 @@ class HttpEndpointsTest {
 
     @Test
     void aFailedReadIsReported() throws Exception {
-        port.node().failNext(new OverloadedException("full"));
+        port.node().failNext(new ServerException(Limit.PENDING_REQUESTS));
         HttpResponse<String> answer = get("/health", Version.HTTP_1_1);
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(answer.body())

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.StorageSpace;
 import io.jangada.api.error.OverloadedException;
@@ -13,7 +12,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
-import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.server.api.TestPort;
 import java.io.IOException;
 import java.net.URI;
@@ -43,7 +41,7 @@ class MetricsEndpointTest {
 
     private static final Pattern TYPE = Pattern.compile("# TYPE ([a-z_]+) (counter|gauge)");
     private static final Pattern SAMPLE =
-            Pattern.compile("(([a-z_]+)(\\{[a-z]+=\"[a-z]+\"})?) (\\+Inf|NaN|-?[0-9.]+(?:E[0-9]+)?)");
+            Pattern.compile("(([a-z_]+)(\\{[a-z]+=\"[a-z_]+\"})?) (\\+Inf|NaN|-?[0-9.]+(?:E[0-9]+)?)");
 
     private final TestPort port = new TestPort();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -104,6 +102,8 @@ class MetricsEndpointTest {
                         "etcd_server_has_leader",
                         "etcd_server_is_leader",
                         "etcd_server_is_learner",
+                        "jangada_client_memory_bytes",
+                        "jangada_client_memory_limit_bytes",
                         "jangada_disk_reserve_bytes",
                         "jangada_disk_space_level",
                         "jangada_disk_stalled_seconds",
@@ -120,7 +120,8 @@ class MetricsEndpointTest {
                         "etcd_server_leader_changes_seen_total",
                         "etcd_server_proposals_applied_total",
                         "etcd_server_proposals_committed_total",
-                        "jangada_requests_refused_total")
+                        "jangada_requests_refused_total",
+                        "jangada_limit_refusals_total")
                 .forEach(name -> expected.put(name, "counter"));
         if (OS.LINUX.isCurrentOs()) {
             expected.put("process_resident_memory_bytes", "gauge");
@@ -223,17 +224,16 @@ class MetricsEndpointTest {
         assertThatThrownBy(() -> put("a")).hasMessageContaining("mvcc: database space exceeded");
         port.node().failNext(new OverloadedException(OverloadedException.Limit.SPACE, "no room"));
         assertThatThrownBy(() -> put("a")).hasMessageContaining("mvcc: database space exceeded");
-        port.node().failNext(new OverloadedException("full"));
-        assertThatThrownBy(() -> kv().range(RangeRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("a"))
-                        .build()))
-                .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("too many requests");
+        assertThatThrownBy(() -> put("a".repeat(1_600_000))).hasMessageContaining("request is too large");
         assertThatThrownBy(() -> put("")).hasMessageContaining("key is not provided");
         put("b");
         Page page = page();
         assertThat(page.of("jangada_requests_refused_total{limit=\"space\"}")).isEqualTo(2);
         assertThat(page.of("jangada_requests_refused_total{limit=\"work\"}")).isEqualTo(1);
+        assertThat(page.of("jangada_limit_refusals_total{limit=\"disk_space\"}"))
+                .isEqualTo(2);
+        assertThat(page.of("jangada_limit_refusals_total{limit=\"request_bytes\"}"))
+                .isEqualTo(1);
     }
 
     @Test

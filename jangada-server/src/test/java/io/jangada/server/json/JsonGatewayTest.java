@@ -2,8 +2,9 @@ package io.jangada.server.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.error.OverloadedException;
 import io.jangada.server.api.TestPort;
+import io.jangada.server.error.Limit;
+import io.jangada.server.error.ServerException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -122,7 +123,7 @@ class JsonGatewayTest {
         assertThat(post("auth/role/add", "{}")).isEqualTo(error(400, 3, "role name is empty"));
         assertThat(post("election/leader", "{'name':'eA=='}"))
                 .isEqualTo("500 {'error':'election: no leader','code':2,'message':'election: no leader','details':[]}");
-        port.node().failNext(new OverloadedException("full"));
+        port.node().failNext(new ServerException(Limit.PENDING_REQUESTS));
         assertThat(post("kv/range", "{'key':'eA=='}")).isEqualTo(error(429, 8, "too many requests"));
     }
 

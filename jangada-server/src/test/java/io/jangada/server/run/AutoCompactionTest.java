@@ -2,7 +2,6 @@ package io.jangada.server.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
@@ -11,6 +10,8 @@ import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.server.config.HistoryLimit;
+import io.jangada.server.error.Limit;
+import io.jangada.server.error.ServerException;
 import io.jangada.server.gateway.FakeNode;
 import io.jangada.server.gateway.LeaderWatch;
 import io.jangada.server.gateway.RequestGateway;
@@ -122,7 +123,7 @@ class AutoCompactionTest {
         AutoCompaction compaction = compaction(new HistoryLimit(Duration.ZERO, 1));
         put();
         put();
-        node.failNext(new OverloadedException("full"));
+        node.failNext(new ServerException(Limit.PENDING_REQUESTS));
         compaction.check();
         assertThat(store.compactRevision()).isEqualTo(-1);
         compaction.check();

@@ -20,7 +20,7 @@ import io.jangada.server.gateway.LeaderWatch;
 import io.jangada.server.gateway.MembershipGateway;
 import io.jangada.server.gateway.RequestGateway;
 import io.jangada.server.member.ClusterView;
-import io.jangada.server.memory.ServerMemory;
+import io.jangada.server.memory.Budget;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -50,8 +50,8 @@ final class TestMember implements AutoCloseable {
                 new MembershipGateway(node, watch),
                 new ReadPool(1, 1),
                 new AccessControl(store, Tokens.of(TokenSettings.simple(second)), true),
-                new ServerLimits(second, second, 1_000_000, 100, 10, second, WebOrigins.NONE, quotaBytes),
-                ServerMemory.ofThisMachine(),
+                new ServerLimits(second, second, 1_000_000, 100, second, WebOrigins.NONE, quotaBytes),
+                Budget.ofThisMachine(),
                 Timing.DEFAULT);
     }
 

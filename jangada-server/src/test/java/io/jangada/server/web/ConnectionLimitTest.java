@@ -2,6 +2,7 @@ package io.jangada.server.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.memory.Budget;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -29,7 +30,7 @@ class ConnectionLimitTest {
                 exchange.respond(Response.json(200, "{}"));
                 return Exchange.Listener.NONE;
             },
-            new ClientLimits(4, 1 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
+            new ClientLimits(new Budget(256 << 20), 4, Duration.ofSeconds(10), Duration.ofSeconds(60)));
 
     private Socket connect(byte... address) throws IOException {
         Socket socket =

@@ -3,10 +3,13 @@ package io.jangada.server.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.jangada.server.memory.Account;
+import io.jangada.server.memory.Budget;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class Http2SessionTest {
@@ -15,13 +18,10 @@ class Http2SessionTest {
     void aResetConnectionEndsWithoutAWarning() {
         EmbeddedChannel channel = new EmbeddedChannel();
         InetAddress address = InetAddress.getLoopbackAddress();
-        PacedInput input = new FloodControl(10, () -> 0).connected(address, channel.eventLoop());
+        Account account = Objects.requireNonNull(new Budget(64 << 20).open(address, channel.eventLoop(), 2));
+        Input input = new Input(account, channel);
         ClientConnection client = new ClientConnection(
-                exchange -> Exchange.Listener.NONE,
-                new Sessions(),
-                new CallMemory(new AddressShares(1 << 20), address),
-                input,
-                Duration.ofMinutes(1));
+                exchange -> Exchange.Listener.NONE, new Sessions(), account, input, Duration.ofMinutes(1));
         channel.pipeline().addLast(input, Http2Session.create(client));
 
         channel.pipeline().fireExceptionCaught(new IOException("Connection reset by peer"));

@@ -2,6 +2,8 @@ package io.jangada.server.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.memory.Account;
+import io.jangada.server.memory.Budget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,17 +44,14 @@ class ResponseBatchTest {
 
     ResponseBatchTest() {
         InetAddress address = InetAddress.getLoopbackAddress();
-        PacedInput input = new FloodControl(100, () -> 0).connected(address, channel.eventLoop());
+        Account account = Objects.requireNonNull(new Budget(64 << 20).open(address, channel.eventLoop(), 2));
+        Input input = new Input(account, channel);
         Routes routes = exchange -> {
             exchanges.add((Http2Exchange) exchange);
             return Exchange.Listener.NONE;
         };
-        session = Http2Session.create(new ClientConnection(
-                routes,
-                new Sessions(),
-                new CallMemory(new AddressShares(1 << 20), address),
-                input,
-                Duration.ofHours(1)));
+        session =
+                Http2Session.create(new ClientConnection(routes, new Sessions(), account, input, Duration.ofHours(1)));
         channel.pipeline().addLast(new Actions(), input, session);
         send(new Http2Frames().preface());
     }

@@ -2,6 +2,7 @@ package io.jangada.server.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.memory.Budget;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -54,7 +55,7 @@ class SlowClientsTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         tls ? SlowClientsTest::addTls : null)),
                 SlowClientsTest::route,
-                new ClientLimits(100, 1 << 20, PATIENCE, PATIENCE, 10));
+                new ClientLimits(new Budget(256 << 20), 100, PATIENCE, PATIENCE));
         return connectTo(server);
     }
 

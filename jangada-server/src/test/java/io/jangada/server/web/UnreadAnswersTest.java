@@ -2,6 +2,7 @@ package io.jangada.server.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.memory.Budget;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -36,7 +37,7 @@ class UnreadAnswersTest {
             eventLoops,
             List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
             this::answer,
-            new ClientLimits(10, 64 << 20, Duration.ofSeconds(10), Duration.ofSeconds(60), 10));
+            new ClientLimits(new Budget(256 << 20), 10, Duration.ofSeconds(10), Duration.ofSeconds(60)));
 
     @AfterEach
     void stop() {

@@ -1,0 +1,126 @@
+package io.jangada.server.web;
+
+import io.jangada.server.memory.Account;
+import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.memory.Charge;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the bytes of a connection to its codec while there is memory for more requests. It also charges the incomplete
+ * headers in the codec. Used on the event loop of the connection.
+ */
+final class Input extends ChannelDuplexHandler {
+    /** The codec may hold a frame or ordinary headers without a charge. */
+    private static final long FREE_BYTES = 32 << 10;
+
+    private final Account account;
+    private final Charge codec;
+    /** The bytes that wait. Meanwhile, no others are read from the socket. */
+    private final Queue<ByteBuf> unread = new ArrayDeque<>(2);
+
+    private final Runnable resume = this::resume;
+    private @Nullable ChannelHandlerContext context;
+    private int pieceBytes = Integer.MAX_VALUE;
+    private int growth = 1;
+    private long heldBytes;
+    private boolean charged;
+    private boolean suspended;
+    private boolean passing;
+
+    Input(Account account, Channel channel) {
+        this.account = account;
+        this.codec = account.charge(() -> closeNow(channel));
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> {
+            codec.close();
+            account.close();
+        });
+    }
+
+    /** Closes a connection. Netty's method would wait until the client has received everything. */
+    static void closeNow(Channel channel) {
+        channel.unsafe().close(channel.unsafe().voidPromise());
+    }
+
+    /** Adapts to a codec whose objects are up to {@code factor} times as large as their bytes. */
+    void setGrowth(int factor) {
+        growth = factor;
+        pieceBytes = (int) (FREE_BYTES / 2 / factor);
+    }
+
+    /** Records that the codec has passed on all previous bytes. */
+    void decoded() {
+        heldBytes = 0;
+    }
+
+    /** Stops or continues reading. */
+    void setSuspended(boolean value) {
+        boolean before = suspended;
+        suspended = value;
+        if (before && !value) {
+            resume();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext channel, Object bytes) {
+        context = channel;
+        unread.add((ByteBuf) bytes);
+        pass(channel);
+    }
+
+    private void resume() {
+        if (context != null && !passing) {
+            pass(context);
+            context.fireChannelReadComplete();
+        }
+    }
+
+    private void pass(ChannelHandlerContext channel) {
+        passing = true;
+        while (!suspended && !unread.isEmpty()) {
+            int size = Math.min(pieceBytes, account.readableBytes(resume));
+            if (size == 0) {
+                break;
+            }
+            ByteBuf piece = unread.element().readableBytes() > size
+                    ? unread.element().readRetainedSlice(size)
+                    : unread.remove();
+            heldBytes += (long) growth * piece.readableBytes();
+            channel.fireChannelRead(piece);
+            chargeCodec(heldBytes - FREE_BYTES);
+        }
+        passing = false;
+        channel.channel().config().setAutoRead(unread.isEmpty());
+    }
+
+    private void chargeCodec(long bytes) {
+        if (charged || bytes > 0) {
+            charged = bytes > 0;
+            codec.setReceiving(charged);
+            long unused = codec.release(Use.REQUESTS);
+            codec.add(Use.REQUESTS, Math.max(0, bytes));
+        }
+    }
+
+    /** Netty's decoders ask for more bytes even if automatic reading is off. */
+    @Override
+    public void read(ChannelHandlerContext channel) {
+        if (unread.isEmpty()) {
+            channel.read();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext channel) {
+        unread.forEach(ByteBuf::release);
+        unread.clear();
+        channel.fireChannelInactive();
+    }
+}
