@@ -9,8 +9,6 @@ import java.util.function.UnaryOperator;
 
 /** Finds the known name that is most similar to an unknown one, for suggestions in error messages. */
 public final class NearestName {
-    /** Longer than every known name. It limits the time of a comparison. */
-    private static final int MAX_CHARS = 64;
 
     private NearestName() {}
 
@@ -33,13 +31,15 @@ public final class NearestName {
 
     private static Optional<String> nearest(
             String given, Collection<String> known, UnaryOperator<String> normal, IntUnaryOperator maxEdits) {
-        if (given.length() > MAX_CHARS) {
-            return Optional.empty();
-        }
         String from = normal.apply(given);
         return known.stream()
-                .filter(name -> edits(from, normal.apply(name)) <= maxEdits.applyAsInt(name.length()))
+                .filter(name -> isWithin(from, normal.apply(name), maxEdits.applyAsInt(name.length())))
                 .min(Comparator.comparingInt(name -> edits(from, normal.apply(name))));
+    }
+
+    /** Compares the lengths first, so that a long text takes no time. */
+    private static boolean isWithin(String from, String to, int maxEdits) {
+        return Math.abs(from.length() - to.length()) <= maxEdits && edits(from, to) <= maxEdits;
     }
 
     /** Returns the number of characters to insert, delete, replace or swap with their neighbor. */

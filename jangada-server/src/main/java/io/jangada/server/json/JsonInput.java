@@ -23,6 +23,7 @@ final class JsonInput extends JsonReader {
     private static final int MAX_LEVELS = 500;
 
     private static final int MAX_VALUES = 100_000;
+    private static final int MAX_NAME_CHARS = 256;
 
     /** The lengths are limited because the time to expand a number grows faster than its digits and its exponent. */
     private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,32}(\\.\\d{1,32})?([eE][+-]?\\d{1,2})?");
@@ -53,6 +54,15 @@ final class JsonInput extends JsonReader {
         if (++values > MAX_VALUES) {
             throw invalid("it has more than " + MAX_VALUES + " values");
         }
+    }
+
+    /** Reads the name of a field. Its length is limited because each error copies the path several times. */
+    String name() throws IOException {
+        String name = nextName();
+        if (name.length() > MAX_NAME_CHARS) {
+            throw invalid("a field name has more than " + MAX_NAME_CHARS + " characters");
+        }
+        return name;
     }
 
     /** Skips the next value if it is null, and returns whether it was. */

@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,8 @@ final class MessageConverter {
 
     /** The length of a nested message is written after its content, so it has a fixed size. */
     private static final int LENGTH_BYTES = 5;
+
+    private static final Map<EnumDescriptor, String> ENUM_NAMES = new ConcurrentHashMap<>();
 
     private final JsonInput input;
     private final ByteBuf output;
@@ -66,7 +70,7 @@ final class MessageConverter {
         input.beginObject();
         List<FieldDescriptor> present = new ArrayList<>();
         while (input.hasNext()) {
-            String name = input.nextName();
+            String name = input.name();
             input.count();
             if (input.skipNull()) {
                 continue;
@@ -149,9 +153,7 @@ final class MessageConverter {
     }
 
     private int enumNumber(EnumDescriptor type) throws IOException {
-        String expected = type.getValues().stream()
-                .map(EnumValueDescriptor::getName)
-                .collect(Collectors.joining(", ", "one of ", ""));
+        String expected = ENUM_NAMES.computeIfAbsent(type, MessageConverter::namesOf);
         String text = input.text(expected);
         BigInteger number = JsonInput.integerOf(text);
         for (EnumValueDescriptor value : type.getValues()) {
@@ -161,6 +163,12 @@ final class MessageConverter {
             }
         }
         throw input.wrongValue(text, expected);
+    }
+
+    private static String namesOf(EnumDescriptor type) {
+        return type.getValues().stream()
+                .map(EnumValueDescriptor::getName)
+                .collect(Collectors.joining(", ", "one of ", ""));
     }
 
     private void nested(Descriptor type, int level) throws IOException {

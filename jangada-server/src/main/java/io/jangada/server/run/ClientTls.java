@@ -1,5 +1,6 @@
 package io.jangada.server.run;
 
+import io.jangada.api.internal.SafeText;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.transport.tls.TlsCredentials;
@@ -116,7 +117,7 @@ final class ClientTls implements AutoCloseable {
                 LOG.warn(
                         "rejected the connection of a client at {}: {}",
                         pipeline.channel().remoteAddress(),
-                        TlsFailure.of(failure).explain("this server"));
+                        SafeText.escape(TlsFailure.of(failure).explain("this server")));
             }
         });
     }

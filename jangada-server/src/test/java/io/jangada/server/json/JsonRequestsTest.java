@@ -160,7 +160,8 @@ class JsonRequestsTest {
     @Test
     void otherUnknownFieldsAreIgnoredAsInEtcd() {
         assertSame(RANGE, "{'timeout':1e300000000,'key':'YQ==','retry':{'a':[null,true]}}", "{'key':'YQ=='}");
-        assertSame(GRANT, "{'x':1,'" + "n".repeat(3_000_000) + "':1}", "{}");
+        assertSame(GRANT, "{'x':1,'" + "n".repeat(256) + "':1}", "{}");
+        assertThat(rejection(GRANT, "{'" + "n".repeat(3_000_000) + "':")).contains("name has more than 256 characters");
         assertThat(rejection(RANGE, "{" + "'unknown':1,".repeat(50_000) + "'key':''}"))
                 .contains("more than 1000 unknown fields");
     }
@@ -220,10 +221,11 @@ class JsonRequestsTest {
 
     @Test
     void anErrorRepeatsLittleOfTheRequest() {
-        String name = "n".repeat(1_000_000);
+        String name = "n".repeat(256);
         assertThat(rejection(TXN, "{'" + name + "':1}")).contains("nnn…");
         assertThat(rejection(RANGE, "{'" + name + "':}")).contains("line 1 column");
-        assertThat(rejection(RANGE, "{'sort_order':'" + name + "'}")).contains("nnn…", "ASCEND");
+        assertThat(rejection(RANGE, "{'sort_order':'" + name.repeat(10_000) + "'}"))
+                .contains("nnn…", "ASCEND");
     }
 
     private static void assertSame(MethodDescriptor<?, ?> method, String json, String expected) {
