@@ -46,8 +46,8 @@ public final class TxnRequests {
     }
 
     /**
-     * Returns the highest number of compares and deletions of ranges that the transaction can execute. Each of them may
-     * read the whole store.
+     * Returns the highest number of compares, reads and deletions of ranges that the transaction can execute. Each of
+     * them may read the whole store.
      */
     public static int scans(TxnRequest request) {
         int scans = Math.max(scans(request.success()), scans(request.failure()));
@@ -64,6 +64,8 @@ public final class TxnRequests {
                 scans += scans(txn);
             } else if (step instanceof DeleteRangeRequest delete
                     && !delete.rangeEnd().isEmpty()) {
+                scans++;
+            } else if (step instanceof RangeRequest range && !range.rangeEnd().isEmpty()) {
                 scans++;
             }
         }

@@ -43,8 +43,8 @@ final class KvService extends KVGrpc.KVImplBase {
     private static final int MAX_KEYS_ON_EVENT_LOOP = 8;
 
     /**
-     * The limit for compares and deletions of ranges in a transaction. Nesting would permit over 100,000, which no
-     * deadline can interrupt.
+     * The limit for compares, reads and deletions of ranges in a transaction. Nesting would permit over 100,000, which
+     * no deadline can interrupt.
      */
     private static final int MAX_SCANS = 1_000;
 

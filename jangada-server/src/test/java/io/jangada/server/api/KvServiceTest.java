@@ -54,7 +54,8 @@ class KvServiceTest {
             txn.addSuccess(RequestOp.newBuilder().setRequestTxn(fifty));
         }
         assertThat(kv.txn(txn.build()).getResponsesCount()).isEqualTo(20);
-        txn.addCompare(Compare.newBuilder().setKey(all).setRangeEnd(all));
+        txn.addSuccess(RequestOp.newBuilder()
+                .setRequestRange(RangeRequest.newBuilder().setKey(all).setRangeEnd(all)));
         assertThatThrownBy(() -> kv.txn(txn.build())).hasMessageContaining("too many operations in txn request");
     }
 
