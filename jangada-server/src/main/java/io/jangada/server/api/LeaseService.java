@@ -147,7 +147,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     /** The renewals of one client. */
     private final class KeepAliveStream extends RequestStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
-        private static final int MAX_PENDING = 1_000;
+        /** A client can have many leases. Its renewals must be read also during a long command. */
+        private static final int MAX_PENDING = 10_000;
+
         private static final long RENEWAL_BYTES = 400;
 
         private final Caller caller = Caller.current();

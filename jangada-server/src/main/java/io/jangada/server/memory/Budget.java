@@ -96,6 +96,11 @@ public final class Budget {
         return all.of(use);
     }
 
+    /** Returns whether a call or the input of a connection waits for memory. */
+    public synchronized boolean hasWaiting() {
+        return waiting.stream().anyMatch(Account::waits);
+    }
+
     /** Returns the number of refusals because of a limit. */
     public long refusals(Limit limit) {
         return refusals.getOrDefault(limit, 0L);

@@ -137,7 +137,7 @@ public final class JangadaServer implements AutoCloseable {
                 .map(url -> url.port() == 0 ? new HttpUrl(url.secure(), url.host(), port.number()) : url)
                 .toList();
         LOG.info("listening for clients on {}; client URLs in member lists: {}", config.listenClientUrls(), clientUrls);
-        new LeaseExpiry(node, store.leases(), backend.gateway(), port.timer(), config.timing()).begin();
+        LeaseExpiry.begin(backend, port.timer());
         new AutoCompaction(node, store, backend.gateway(), port.timer(), config.history()).begin();
         new TokenUpkeep(backend.access().tokens(), backend.gateway(), port.timer()).begin();
         new RemovalWatch(node, identity.self(), events, port.timer()).begin();

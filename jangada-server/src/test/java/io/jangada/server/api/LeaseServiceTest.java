@@ -25,6 +25,15 @@ import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Lease;
+import io.jangada.server.api.LeaseRenewals.Renewal;
+import io.jangada.server.gateway.LeaderWatch;
+import io.jangada.server.gateway.RequestGateway;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -123,25 +132,32 @@ class LeaseServiceTest {
     }
 
     @Test
-    void renewalsThatArriveDuringACommandShareTheNextOne() throws InterruptedException {
+    void renewalsThatArriveDuringACommandShareTheNextOne() throws Exception {
         for (int id = 1; id <= 50; id++) {
             grant(id, 30);
         }
+        LeaseRenewals batching = new LeaseRenewals(
+                new RequestGateway<>(port.node(), new LeaderWatch(port.node()), 100), Duration.ofSeconds(60));
         port.node().lead(NodeId.NONE, 4);
         port.node().failNext(new NotLeaderException(NodeId.NONE));
         int before = port.node().calls();
-        for (int id = 1; id <= 50; id++) {
-            renew(id);
+        List<CompletableFuture<Renewal>> outcomes = new ArrayList<>();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            // On the timer's own thread, no timeout can come in between.
+            timer.submit(() -> {
+                        for (int id = 1; id <= 50; id++) {
+                            outcomes.add(batching.renew(id, timer));
+                        }
+                        port.node().lead(TestPort.SELF, 5);
+                    })
+                    .get();
+        } finally {
+            timer.shutdownNow();
         }
-        // Meanwhile, most renewals arrive.
-        kv.range(RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("a"))
-                .setSerializable(true)
-                .build());
-        port.node().lead(TestPort.SELF, 5);
-        assertThat(renewed.next(50).stream().map(LeaseKeepAliveResponse::getTTL))
+        assertThat(outcomes.stream().map(outcome -> outcome.join().ttlSeconds()))
                 .containsOnly(30L);
-        assertThat(port.node().calls() - before).isLessThan(15);
+        assertThat(port.node().calls() - before).isEqualTo(3);
     }
 
     @Test

@@ -28,6 +28,7 @@ class LeaseExpiryTest {
     private static final NodeId SELF = NodeId.of(1);
 
     private long nanos;
+    private boolean memoryIsShort;
     private final KeyValueStore store = KeyValueStore.open(new MemoryEngine(), () -> nanos);
     private final FakeNode<KvResponse> node = new FakeNode<>(SELF, store);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -36,7 +37,8 @@ class LeaseExpiryTest {
             store.leases(),
             new RequestGateway<>(node, new LeaderWatch(node), 100),
             timer,
-            Timing.ofMillis(50, 500, 1_000));
+            Timing.ofMillis(50, 500, 1_000),
+            () -> memoryIsShort);
 
     @BeforeEach
     void grant() {
@@ -133,6 +135,12 @@ class LeaseExpiryTest {
             expired.check(proposed::add);
         }
         assertThat(proposed).hasSize(1);
+    }
+
+    @Test
+    void aFullBudgetDelaysTheEndByALimitedTime() {
+        memoryIsShort = true;
+        assertEndsAfter(10 + 12);
     }
 
     @Test
