@@ -38,6 +38,8 @@ record MembersFile(Disk folder) {
             boolean intact = content.getInt(end) == checksum(bytes, end)
                     && Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length);
             return intact ? MembershipCodec.decode(Arrays.copyOfRange(bytes, HEADER.length, end)) : null;
+        } catch (IllegalArgumentException e) {
+            return null;
         }
     }
 

@@ -94,15 +94,22 @@ public final class PortableSnapshot {
         }
         byte[] members = new byte[length - FIXED_BYTES - CHECKSUM_BYTES];
         bytes.get(FIXED_BYTES, members);
-        return new PortableSnapshot(
-                new SnapshotMeta(
-                        bytes.getLong(16),
-                        bytes.getLong(24),
-                        new MembershipAt(bytes.getLong(32), MembershipCodec.decode(members)),
-                        bytes.getLong(40),
-                        bytes.getLong(48),
-                        bytes.getInt(56)),
-                in);
+        try {
+            MembershipAt membership = new MembershipAt(bytes.getLong(32), MembershipCodec.decode(members));
+            return new PortableSnapshot(
+                    new SnapshotMeta(
+                            bytes.getLong(16),
+                            bytes.getLong(24),
+                            membership,
+                            bytes.getLong(40),
+                            bytes.getLong(48),
+                            bytes.getInt(56)),
+                    in);
+        } catch (IllegalArgumentException e) {
+            IOException damage = damaged("its header is invalid (" + e.getMessage() + ")");
+            damage.initCause(e);
+            throw damage;
+        }
     }
 
     /**

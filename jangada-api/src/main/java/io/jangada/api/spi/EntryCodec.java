@@ -2,6 +2,7 @@ package io.jangada.api.spi;
 
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
+import io.jangada.core.model.MembershipCodec;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,6 +30,8 @@ public final class EntryCodec {
     private static final int TYPE_AT = 4;
     private static final int TERM_AT = 5;
     private static final int INDEX_AT = 13;
+    private static final byte RESTORE_PIECE = 1;
+    private static final byte RESTORE_DECISION = 2;
 
     private EntryCodec() {}
 
@@ -72,7 +75,8 @@ public final class EntryCodec {
      * Reads the entry at the position of the source and advances the position. Checks the length against the remaining
      * bytes before it allocates memory, so damaged bytes cannot exhaust the heap.
      *
-     * @throws EntryFormatException if the bytes are not an entry. The position is unchanged then
+     * @throws EntryFormatException if the bytes are not an entry, or if the payload of a membership or a restore is
+     *     invalid. The position is unchanged then
      */
     public static Entry decode(ByteBuffer source) throws EntryFormatException {
         int at = source.position();
@@ -86,8 +90,35 @@ public final class EntryCodec {
         }
         byte[] payload = new byte[size - HEADER_BYTES];
         source.get(at + HEADER_BYTES, payload);
+        Entry entry = new Entry(index, term, type, payload);
+        requireReadablePayload(entry);
         source.position(at + size);
-        return new Entry(index, term, type, payload);
+        return entry;
+    }
+
+    /** A node reads these payloads itself, and would stop at an invalid one, also after each restart. */
+    private static void requireReadablePayload(Entry entry) throws EntryFormatException {
+        byte[] payload = entry.payload();
+        if (entry.type() == EntryType.RESTORE && !isRestoreRecord(payload)) {
+            throw new EntryFormatException("entry " + entry.index() + " is no part of a restore that this release can"
+                    + " read: its " + payload.length + " bytes are neither a piece nor a decision");
+        }
+        if (entry.type() == EntryType.MEMBERSHIP) {
+            try {
+                MembershipCodec.decode(payload);
+            } catch (IllegalArgumentException e) {
+                EntryFormatException invalid = new EntryFormatException(
+                        "entry " + entry.index() + " is no membership that this release can read: " + e.getMessage());
+                invalid.initCause(e);
+                throw invalid;
+            }
+        }
+    }
+
+    /** {@code docs/log-format.md} describes the two records. */
+    private static boolean isRestoreRecord(byte[] payload) {
+        boolean piece = payload.length >= 2 && payload[0] == RESTORE_PIECE && payload.length >= 2 + (payload[1] & 0xff);
+        return piece || (payload.length == 1 + Long.BYTES && payload[0] == RESTORE_DECISION);
     }
 
     /**

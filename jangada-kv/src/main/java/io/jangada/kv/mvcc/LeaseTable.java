@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseTable {
     private static final int TTL = 0;
     private static final int RENEWED_AT = 8;
-    private static final int BYTES = 16;
+    static final int BYTES = 16;
     private static final byte[] NOTHING = new byte[0];
 
     private LeaseTable() {}

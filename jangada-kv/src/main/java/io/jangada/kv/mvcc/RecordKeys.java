@@ -27,14 +27,15 @@ final class RecordKeys {
     static final byte[] EXACT_TERM = {0x02};
     static final byte[] HISTORY_LAYOUT = {0x03};
 
-    private static final byte CURRENT = 0x10;
-    private static final byte HISTORY = 0x20;
+    static final byte CURRENT = 0x10;
+    static final byte HISTORY = 0x20;
     private static final byte PERIOD = 0x21;
-    private static final byte EVENT = 0x30;
-    private static final byte LEASE = 0x40;
+    static final byte EVENT = 0x30;
+    static final byte LEASE = 0x40;
     private static final byte LEASED_KEY = 0x41;
     private static final byte ALARM = 0x42;
-    static final byte[] AUTH = {0x43};
+    static final byte SETTINGS = 0x43;
+    static final byte[] AUTH = {SETTINGS};
     static final byte USER = 0x44;
     static final byte ROLE = 0x45;
     static final byte[] TOKEN_KEY = {0x46};
@@ -65,6 +66,28 @@ final class RecordKeys {
     static boolean isData(byte[] recordKey) {
         byte type = recordKey[0];
         return type == CURRENT || type == HISTORY || type == EVENT || (type >= LEASE && type <= TOKEN);
+    }
+
+    /** Returns whether the key of a {@linkplain #isData data record} has all the fields of its type. */
+    static boolean isWellFormed(byte[] recordKey) {
+        return switch (recordKey[0]) {
+            case HISTORY -> recordKey.length >= 3 + POSITION_BYTES && hasEscapedKey(recordKey);
+            case EVENT -> recordKey.length == 1 + POSITION_BYTES;
+            case LEASE -> recordKey.length == 9;
+            case LEASED_KEY -> recordKey.length >= 9;
+            case ALARM -> recordKey.length == 10;
+            default -> true;
+        };
+    }
+
+    private static boolean hasEscapedKey(byte[] recordKey) {
+        int end = recordKey.length - POSITION_BYTES - 2;
+        for (int at = 1; at < end; at++) {
+            if (recordKey[at] == 0 && recordKey[at + 1] != (byte) 0xFF) {
+                return false;
+            }
+        }
+        return recordKey[end] == 0 && recordKey[end + 1] == 1;
     }
 
     /** Returns whether this record is a version of a key, an event, or the connection of a key with its lease. */

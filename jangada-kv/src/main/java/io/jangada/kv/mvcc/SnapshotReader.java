@@ -58,6 +58,9 @@ public final class SnapshotReader {
             byte[] position = new byte[Meta.BYTES];
             in.readFully(position);
             Meta meta = Meta.decode(position);
+            if (meta.revision() < 1 || meta.compactRevision() < -1 || meta.compactRevision() > meta.revision()) {
+                throw damaged("it has revision " + meta.revision() + " and compact revision " + meta.compactRevision());
+            }
             Batch first = new Batch();
             first.put(RecordKeys.FORMAT, Meta.encodeFormat(format, HistoryLayout.BY_KEY));
             meta.applied(index, term).writeTo(first);
@@ -97,6 +100,14 @@ public final class SnapshotReader {
             }
             byte[] key = key(shared, rest);
             byte[] value = bytes(number());
+            try {
+                RecordCheck.require(key, value);
+            } catch (IllegalArgumentException e) {
+                throw new IOException(
+                        damaged("record " + records + " is invalid: " + e.getMessage())
+                                .getMessage(),
+                        e);
+            }
             batch.put(key, value);
             bytes += key.length + value.length;
             previous = key;

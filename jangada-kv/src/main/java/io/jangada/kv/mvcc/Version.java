@@ -16,6 +16,9 @@ final class Version {
     private static final int LEASE = 24;
     private static final int VALUE = 32;
 
+    /** The length of a version with an empty value. */
+    static final int MIN_BYTES = VALUE;
+
     private Version() {}
 
     static byte[] encode(KeyValue kv) {

@@ -121,7 +121,11 @@ public record RecordBody(
                 after);
     }
 
-    /** Returns the hard state in a body with these flags, or null. */
+    /**
+     * Returns the hard state in a body with these flags, or null.
+     *
+     * @throws IllegalArgumentException if the term is negative
+     */
     public static @Nullable HardState hardStateIn(ByteBuffer body, int flags) {
         if ((flags & RecordHeader.HARD_STATE) == 0) {
             return null;
@@ -158,6 +162,9 @@ public record RecordBody(
     public static Promised promisedIn(ByteBuffer body, int flags) {
         if ((flags & RecordHeader.PROMISED) == 0) {
             return Promised.NOTHING;
+        }
+        if (!PromisedCodec.isPossible(body, promisedAt(flags))) {
+            throw new IllegalArgumentException("the acknowledged positions are negative or out of order");
         }
         return PromisedCodec.decode(body, promisedAt(flags));
     }

@@ -1,6 +1,7 @@
 package io.jangada.storage.inspect;
 
 import io.jangada.api.spi.EntryCodec;
+import io.jangada.api.spi.EntryFormatException;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Promised;
@@ -128,7 +129,13 @@ public final class SegmentInspection {
         records++;
         firstSequence = firstSequence == 0 ? header.sequence() : firstSequence;
         endOffset = record.position() + header.size();
-        findings.record(record, describe(record));
+        String description;
+        try {
+            description = describe(record);
+        } catch (EntryFormatException | IllegalArgumentException e) {
+            description = "invalid content: " + e.getMessage();
+        }
+        findings.record(record, description);
     }
 
     private static String describe(ScannedRecord record) throws IOException {

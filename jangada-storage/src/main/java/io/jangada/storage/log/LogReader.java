@@ -1,6 +1,7 @@
 package io.jangada.storage.log;
 
 import io.jangada.api.spi.EntryCodec;
+import io.jangada.api.spi.EntryFormatException;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.storage.disk.Disk;
@@ -159,8 +160,16 @@ public final class LogReader implements Closeable {
                         scanner.position(),
                         scanner.defect() + "; cannot read entry " + into.next);
             }
-            if (addEntries(record, location.lastIndex(), into)) {
-                return true;
+            try {
+                if (addEntries(record, location.lastIndex(), into)) {
+                    return true;
+                }
+            } catch (EntryFormatException e) {
+                throw new DamagedLogException(
+                        disk.location(),
+                        FileNames.segment(file.segment()),
+                        record.position(),
+                        String.valueOf(e.getMessage()));
             }
         }
         return false;

@@ -78,8 +78,13 @@ final class RecoveryScan {
         return replay;
     }
 
-    LogState state() {
-        return replay.state(durability.proven());
+    /** Returns the recovered log. Throws a {@link DamagedLogException} if the records do not add up to one. */
+    LogState state() throws DamagedLogException {
+        try {
+            return replay.state(durability.proven());
+        } catch (IllegalArgumentException e) {
+            throw damaged(segments.get(segments.size() - 1), end(), e);
+        }
     }
 
     /** Returns the segments with unreadable blocks. */
@@ -221,7 +226,11 @@ final class RecoveryScan {
                 return;
             }
             if (header.lastSequence() >= replay.nextSequence()) {
-                apply(segment, header, record, damagedFrom);
+                try {
+                    apply(segment, header, record, damagedFrom);
+                } catch (IllegalArgumentException e) {
+                    throw damaged(segment, record == null ? scanner.position() : record.position(), e);
+                }
             }
             if (header.isEnd()) {
                 end = new SegmentEnd(end.offset(), true);
@@ -302,6 +311,13 @@ final class RecoveryScan {
         } else {
             unproven.add(new SegmentTail.Range(record.position(), recordEnd));
         }
+    }
+
+    /** Returns the exception for impossible values with a valid checksum. */
+    private DamagedLogException damaged(SegmentFile segment, long offset, IllegalArgumentException cause) {
+        DamagedLogException damage = damaged(segment, offset, String.valueOf(cause.getMessage()));
+        damage.initCause(cause);
+        return damage;
     }
 
     private DamagedLogException damaged(SegmentFile segment, long offset, String problem) {

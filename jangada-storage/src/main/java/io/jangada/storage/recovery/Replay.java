@@ -2,6 +2,7 @@ package io.jangada.storage.recovery;
 
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.api.spi.EntryFormatException;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
@@ -444,13 +445,7 @@ final class Replay {
     }
 
     private static MembershipAt membershipIn(ByteBuffer body, int at) throws EntryFormatException {
-        long entry = EntryCodec.indexAt(body, at);
-        byte[] payload = EntryCodec.decode(body.duplicate().position(at)).payload();
-        try {
-            return new MembershipAt(entry, MembershipCodec.decode(payload));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "entry " + entry + " is no membership that this release can read: " + e.getMessage(), e);
-        }
+        Entry entry = EntryCodec.decode(body.duplicate().position(at));
+        return new MembershipAt(entry.index(), MembershipCodec.decode(entry.payload()));
     }
 }

@@ -70,7 +70,7 @@ public final class ExportedContent implements Backup {
         byte[] encoded = readTo(meta.manifestBytes(), Manifest.MAX_BYTES);
         require(SnapshotFingerprint.of(encoded) == meta.fingerprint(), "its list of files");
         try {
-            return Manifest.decode(encoded);
+            return Manifest.decode(encoded, meta.sizeBytes());
         } catch (SnapshotFormatException e) {
             throw new IOException("Cannot read the snapshot: " + e.getMessage(), e);
         }

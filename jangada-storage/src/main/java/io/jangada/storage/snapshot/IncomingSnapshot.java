@@ -108,14 +108,7 @@ public final class IncomingSnapshot implements Closeable {
             throw new SnapshotFormatException(0, "the fingerprint of the manifest differs from the announced one");
         }
         StoredSnapshot head = new StoredSnapshot(FileNames.SNAPSHOT_INCOMING, meta, writer.layout(), null);
-        Manifest manifest = head.readManifest(disk);
-        if (manifest.contentBytes() != meta.sizeBytes()) {
-            throw new SnapshotFormatException(
-                    0,
-                    "the manifest and its files have " + manifest.contentBytes() + " bytes instead of the announced "
-                            + meta.sizeBytes());
-        }
-        parts = new IncomingParts(disk, store, manifest);
+        parts = new IncomingParts(disk, store, head.readManifest(disk));
         store.removeUnused();
     }
 

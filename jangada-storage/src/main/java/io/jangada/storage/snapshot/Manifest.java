@@ -89,6 +89,18 @@ public final class Manifest {
         }
     }
 
+    /** Decodes the manifest of a snapshot that has announced this length of its content. */
+    static Manifest decode(byte[] encoded, long contentBytes) throws SnapshotFormatException {
+        Manifest manifest = decode(encoded);
+        if (manifest.contentBytes() != contentBytes) {
+            throw new SnapshotFormatException(
+                    0,
+                    "the manifest and its files have " + manifest.contentBytes() + " bytes instead of the announced "
+                            + contentBytes);
+        }
+        return manifest;
+    }
+
     /** Decodes a manifest. Checks everything, because it may come from another node. */
     static Manifest decode(byte[] encoded) throws SnapshotFormatException {
         ByteBuffer in = ByteBuffer.wrap(encoded);
@@ -118,8 +130,9 @@ public final class Manifest {
             requireNames(parts);
             return new Manifest(List.copyOf(parts), encoded.clone());
         } catch (BufferUnderflowException | IllegalArgumentException e) {
+            String why = e instanceof BufferUnderflowException ? "it ends too early" : e.getMessage();
             SnapshotFormatException wrong =
-                    new SnapshotFormatException(in.position(), "the manifest is invalid: " + e.getMessage());
+                    new SnapshotFormatException(in.position(), "the manifest is invalid: " + why);
             wrong.initCause(e);
             throw wrong;
         }

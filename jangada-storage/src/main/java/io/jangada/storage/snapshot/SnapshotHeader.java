@@ -146,6 +146,7 @@ public record SnapshotHeader(
         int manifestBytes = membershipAt == FIXED_BYTES ? 0 : bytes.getInt(FIXED_BYTES);
         if (chunkBytes < SnapshotLayout.MIN_CHUNK_BYTES
                 || chunkBytes > SnapshotLayout.MAX_CHUNK_BYTES
+                || memberBytes < 0
                 || memberBytes != bytes.capacity() - membershipAt - CHECKSUM_BYTES
                 || manifestBytes < (membershipAt == FIXED_BYTES ? 0 : 1)
                 || manifestBytes > Manifest.MAX_BYTES) {

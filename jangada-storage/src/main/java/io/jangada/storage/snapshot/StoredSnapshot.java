@@ -68,10 +68,10 @@ public record StoredSnapshot(
         }
     }
 
-    /** Reads the manifest in this file, and checks its fingerprint. */
+    /** Reads the manifest in this file, and checks its fingerprint and the total size of its files. */
     Manifest readManifest(Disk disk) throws IOException {
         try (InputStream content = openContent(disk)) {
-            return Manifest.decode(content.readAllBytes());
+            return Manifest.decode(content.readAllBytes(), meta.sizeBytes());
         }
     }
 
