@@ -1,0 +1,47 @@
+package io.jangada.verify.fuzz;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+
+/** Runs one input, and fails if the parser needs more memory or time than the size of the input justifies. */
+final class InputCheck {
+    static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    /** Two bytes of input can become several objects, and garbage counts too. */
+    private static final long BYTES_PER_INPUT_BYTE = 1_024;
+
+    /** An input takes about a millisecond. This is CPU time, so the load of the machine has little effect. */
+    private static final Duration MAX_CPU_TIME = Duration.ofSeconds(1);
+
+    private InputCheck() {}
+
+    /** Returns whether the parser accepts the input. */
+    static boolean run(FuzzTarget target, byte[] input) throws Exception {
+        Cost cost = measure(target, input);
+        long maxBytes = target.fixedBytes() + BYTES_PER_INPUT_BYTE * input.length;
+        if (cost.bytes() > maxBytes || cost.nanos() > MAX_CPU_TIME.toNanos()) {
+            // The first input that reaches a class also pays for loading and instrumenting it.
+            cost = measure(target, input);
+        }
+        if (cost.bytes() > maxBytes) {
+            throw new AssertionError("An input of " + input.length + " bytes allocates " + cost.bytes()
+                    + " bytes; the limit is " + maxBytes);
+        }
+        if (cost.nanos() > MAX_CPU_TIME.toNanos()) {
+            throw new AssertionError("An input of " + input.length + " bytes takes " + cost.nanos() / 1_000_000
+                    + " ms of CPU time; the limit is " + MAX_CPU_TIME.toMillis());
+        }
+        return cost.accepted();
+    }
+
+    private record Cost(boolean accepted, long bytes, long nanos) {}
+
+    private static Cost measure(FuzzTarget target, byte[] input) throws Exception {
+        byte[] copy = input.clone();
+        long bytes = target.allocatedBytes();
+        long nanos = target.cpuNanos();
+        boolean accepted = target.accepts(copy);
+        return new Cost(accepted, target.allocatedBytes() - bytes, target.cpuNanos() - nanos);
+    }
+}
