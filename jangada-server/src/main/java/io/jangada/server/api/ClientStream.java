@@ -20,6 +20,9 @@ abstract class ClientStream<A> {
     /** The pause between checks whether there is a leader, for clients that require one. */
     private static final long LEADER_CHECK_MILLIS = 500;
 
+    /** The memory for one read of the store, until its result is sent. */
+    static final long READ_BYTES = 2 << 20;
+
     private final ServerCallStreamObserver<A> observer;
     private final IncomingCall call = IncomingCall.current();
     private final OpenStreams streams;

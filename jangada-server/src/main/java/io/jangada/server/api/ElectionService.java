@@ -26,7 +26,9 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.error.ExplainedException;
+import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerException;
+import io.jangada.server.memory.Budget.Use;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -185,7 +187,10 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         private boolean changed = true;
 
         private boolean reading;
-        private @Nullable KeyValue sent;
+        /** The last reported leader. Its value is not kept, because it can be large. */
+        private Bytes sentKey = Bytes.EMPTY;
+
+        private long sentRevision;
 
         Observation(StreamObserver<LeaderResponse> observer, Bytes prefix, StandingPermission permission) {
             super(observer, streams);
@@ -211,11 +216,13 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
             }
             changed = false;
             reading = true;
-            try {
-                reads.execute(this::read);
-            } catch (RejectedExecutionException e) {
-                fail(e);
-            }
+            charge().withWork(READ_BYTES, () -> {
+                try {
+                    reads.execute(this::read);
+                } catch (RejectedExecutionException e) {
+                    fail(e);
+                }
+            });
         }
 
         private void read() {
@@ -246,16 +253,23 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 // The watch may be newer than the end of the stream.
                 changes.close();
             }
-            if (first != null && !first.equals(sent)) {
+            if (first != null
+                    && (first.modRevision() != sentRevision || !first.key().equals(sentKey))) {
                 try {
                     permission.check();
                 } catch (KvException e) {
                     fail(e);
                     return;
                 }
-                sent = first;
+                charge().add(Use.LASTING, -sentKey.length());
+                sentKey = first.key();
+                sentRevision = first.modRevision();
+                if (!charge().tryAdd(Use.LASTING, sentKey.length())) {
+                    fail(new ServerException(Limit.LASTING_MEMORY));
+                }
                 send(response(first));
             }
+            charge().add(Use.WORK, -READ_BYTES);
             ready();
         }
 

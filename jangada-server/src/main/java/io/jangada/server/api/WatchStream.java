@@ -27,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of one call. They take turns: each sends one batch of changes, as long as the client reads. Used on the
@@ -63,7 +64,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private long nextProgressCheckNanos = System.nanoTime();
 
     private boolean retryScheduled;
-    private boolean reportsProgress;
+    private @Nullable Future<?> progressReports;
 
     WatchStream(WatchService service, StreamObserver<WatchResponse> observer, OpenStreams streams) {
         super(observer, streams);
@@ -137,9 +138,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                 .setWatchId(id)
                 .setCreated(true)
                 .build());
-        if (request.getProgressNotify() && !reportsProgress) {
-            reportsProgress = true;
-            scheduleProgress();
+        if (request.getProgressNotify() && progressReports == null) {
+            long nanos = service.progressInterval().toNanos();
+            progressReports =
+                    eventLoop().scheduleWithFixedDelay(this::reportIdleWatches, nanos, nanos, TimeUnit.NANOSECONDS);
         }
         enqueue(watch);
         ready();
@@ -251,10 +253,14 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     /** Reads the next changes of one watch from the store, on another thread. */
     private void readStore() {
-        if (readsStore || !isReady() || lagging.isEmpty() || !hasMemory()) {
-            return;
+        if (!readsStore && isReady() && !lagging.isEmpty()) {
+            readsStore = true;
+            ClientWatch watch = removeFirst(lagging);
+            charge().withWork(READ_BYTES, () -> readStore(watch));
         }
-        ClientWatch watch = removeFirst(lagging);
+    }
+
+    private void readStore(ClientWatch watch) {
         try {
             service.storeReads().execute(() -> {
                 try {
@@ -264,9 +270,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                     fail(e);
                 }
             });
-            readsStore = true;
         } catch (RejectedExecutionException e) {
             // The clients of other calls keep all threads busy.
+            readsStore = false;
+            charge().add(Use.WORK, -READ_BYTES);
             lagging.add(watch);
             retrySoon();
         }
@@ -276,6 +283,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         readsStore = false;
         watch.dequeued();
         deliver(watch, batch);
+        charge().add(Use.WORK, -READ_BYTES);
         // Further changes may have become available during the read.
         enqueue(watch);
         ready();
@@ -379,15 +387,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                 .build();
     }
 
-    private void scheduleProgress() {
-        Future<?> unused = eventLoop()
-                .schedule(this::reportIdleWatches, service.progressInterval().toNanos(), TimeUnit.NANOSECONDS);
-    }
-
     private void reportIdleWatches() {
-        if (hasEnded()) {
-            return;
-        }
         boolean ready = isReady();
         for (ClientWatch watch : watches.values()) {
             if (watch.isProgressDue() && !watch.isQueued() && ready) {
@@ -397,11 +397,13 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
                 }
             }
         }
-        scheduleProgress();
     }
 
     @Override
     void close() {
+        if (progressReports != null) {
+            progressReports.cancel(false);
+        }
         watches.values().forEach(watch -> watch.position().close());
         watches.clear();
         queue.clear();

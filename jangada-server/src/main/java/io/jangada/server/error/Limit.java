@@ -8,6 +8,7 @@ import java.util.Locale;
  */
 public enum Limit {
     CONNECTIONS("too many connections are open; close some, or raise the heap and the file limit"),
+    CONTROL_FRAMES("the connection sends too many resets, pings or empty frames of HTTP/2"),
     HEADER_BYTES("the headers are too large"),
     REQUEST_TIME("the client took too long to send its request"),
     REQUEST_BYTES("the request is larger than --max-request-bytes"),

@@ -103,7 +103,7 @@ public final class MessageCost {
     private void count(int more, int eachBytes, int level) {
         fields += more;
         bytes += (long) more * eachBytes;
-        if (fields > MAX_FIELDS || level > MAX_LEVELS) {
+        if (fields > MAX_FIELDS || level > MAX_LEVELS || bytes > charge.maxBytes()) {
             charge.refused(Limit.REQUEST_FIELDS);
             boolean transaction = root.getName().equals("TxnRequest");
             throw (transaction ? ServerError.statusOf(KvError.TOO_MANY_OPS) : ServerError.REQUEST_TOO_LARGE.status())

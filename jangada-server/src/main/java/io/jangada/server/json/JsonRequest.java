@@ -27,6 +27,9 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
     /** The memory for the conversion of a body, as a multiple of its size ({@link JsonRequests}). */
     private static final int CONVERSION_GROWTH = 8;
 
+    /** A stream gets all its requests at once, and each causes work and a response. */
+    private static final int MESSAGE_BYTES = 1_000;
+
     private final ServerMethodDefinition<Q, A> definition;
     private final MethodDescriptor<Q, A> method;
     private final GrpcLimits limits;
@@ -99,26 +102,21 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
     }
 
     private void withMemory(long bytes) {
-        Runnable start = () -> {
+        charge.withWork(bytes, () -> {
             if (rejection == null && !call.isClosed()) {
                 step(() -> start(bytes));
             }
             if (rejection != null) {
                 call.end(rejection);
             }
-        };
-        if (bytes == 0 || charge.tryAdd(Use.WORK, bytes)) {
-            start.run();
-        } else {
-            charge.await(bytes, start);
-        }
+        });
     }
 
     /** Starts the call, or begins again with more memory if the parsed requests need that. */
     private void start(long workBytes) {
         List<ByteBuf> messages = JsonRequests.messages(method, body.duplicate());
         long needed = messages.stream()
-                .mapToLong(message -> MessageCost.of(method, message, charge))
+                .mapToLong(message -> MESSAGE_BYTES + MessageCost.of(method, message, charge))
                 .sum();
         if (needed > workBytes && !charge.tryAdd(Use.WORK, needed - workBytes)) {
             charge.add(Use.WORK, -workBytes);

@@ -67,7 +67,7 @@ public final class Account {
         synchronized (budget) {
             if (budget.fits(this, Use.REQUESTS, 0)) {
                 // Ten bytes of HTTP/2 can start a call.
-                return budget.isTight() ? 128 : Integer.MAX_VALUE;
+                return budget.isTight() ? 128 : 1024;
             }
             reader = whenReadable;
             budget.waits(this);
@@ -89,11 +89,15 @@ public final class Account {
     }
 
     boolean waits() {
-        return reader != null || !waits.isEmpty();
+        return isPaused() || !waits.isEmpty();
     }
 
-    boolean isIdle() {
-        return !waits() && holdings.of(Use.REQUESTS) <= Budget.ALLOWANCE_BYTES;
+    boolean isPaused() {
+        return reader != null;
+    }
+
+    boolean isReceiving() {
+        return isPaused() || charges.stream().mapToLong(Charge::receivedBytes).sum() > Budget.ALLOWANCE_BYTES;
     }
 
     /** Ends one wait whose memory fits, and returns whether there was one. */
@@ -123,11 +127,11 @@ public final class Account {
         if (waits() || holdings.sum() - holdings.of(Use.LASTING) > Budget.ALLOWANCE_BYTES) {
             long receivedBytes = 0;
             for (Charge charge : charges) {
-                if (reader != null && receivedBytes > maxReceivedBytes && charge.receivedBytes() > 0) {
+                if (isPaused() && receivedBytes > maxReceivedBytes && charge.receivedBytes() > 0) {
                     charge.revoke(Limit.MEMORY_WAIT);
                 }
                 receivedBytes += charge.receivedBytes();
-                charge.age(reader != null);
+                charge.age(isPaused());
             }
         }
     }

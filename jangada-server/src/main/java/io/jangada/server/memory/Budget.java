@@ -146,8 +146,11 @@ public final class Budget {
         }
         boolean hasTurn = account == turn && use != Use.LASTING;
         long share = limitBytes / 8 * (use.eighths + (hasTurn ? 1 : 0));
-        long forOthers = (account.ofAddress.against(use) + bytes) / (hasTurn || own <= limitBytes / 256 ? 16 : 4);
-        return all.against(use) + bytes + forOthers <= share && (hasTurn || all.sum() + bytes <= limitBytes);
+        int part = hasTurn || own <= limitBytes / 256 ? 16 : 4;
+        // Work has a share of its own too, so that it continues while watches and arriving requests fill theirs.
+        return (all.against(use) + bytes + (account.ofAddress.against(use) + bytes) / part <= share
+                        || (use == Use.WORK && all.of(use) + bytes <= limitBytes / 6))
+                && (hasTurn || all.sum() + bytes <= limitBytes);
     }
 
     /** Returns whether a connection is close to the point at which its input must wait. */
@@ -199,13 +202,23 @@ public final class Budget {
                 }
             }
             waiting.removeIf(account -> !account.waits());
-            if (!served && turn == null && !waiting.isEmpty()) {
-                turn = accounts.stream().filter(Account::waits).findFirst().orElse(null);
-                requestBytesAtTurn = turn == null ? 0 : turn.holdings.of(Use.REQUESTS);
-                turnTicks = 0;
-                served = turn != null;
+        }
+        if (turn == null && !waiting.isEmpty()) {
+            assignTurn();
+        }
+    }
+
+    /** Gives the turn to the first account that it helps. */
+    private void assignTurn() {
+        for (Account account : accounts) {
+            turn = account;
+            requestBytesAtTurn = account.holdings.of(Use.REQUESTS);
+            turnTicks = 0;
+            if (account.wakeFirst() || account.isPaused()) {
+                return;
             }
         }
+        turn = null;
     }
 
     /** Ends the turn if the call that has just ended was the reason for it. */
@@ -213,7 +226,7 @@ public final class Budget {
         if (revoked) {
             moveToEnd(account);
         }
-        if (account == turn && account.holdings.of(Use.REQUESTS) <= requestBytesAtTurn) {
+        if (account == turn && (revoked || account.holdings.of(Use.REQUESTS) <= requestBytesAtTurn)) {
             endTurn(account);
         }
     }
@@ -240,10 +253,10 @@ public final class Budget {
     synchronized void tick() {
         wake();
         Account holder = turn;
-        if (holder != null && (++turnTicks > MAX_TURN_TICKS || holder.isIdle())) {
+        if (holder != null && (++turnTicks > MAX_TURN_TICKS || !holder.isReceiving())) {
             endTurn(holder);
         }
-        ticking = !waiting.isEmpty();
+        ticking = waiting.stream().anyMatch(Account::waits);
         if (ticking) {
             accounts.forEach(account -> account.age(account == turn ? limitBytes / 8 : Long.MAX_VALUE));
             ticks.execute(this::tick);

@@ -23,7 +23,7 @@ public final class Charge implements AutoCloseable {
 
     private int age;
     private boolean revoked;
-    private boolean closed;
+    private volatile boolean closed;
 
     Charge(Account account, Runnable revoke) {
         this.account = account;
@@ -33,8 +33,11 @@ public final class Charge implements AutoCloseable {
 
     /** Adds bytes that are in memory already, or releases them if the number is negative. */
     public void add(Use use, long bytes) {
+        if (bytes == 0) {
+            return;
+        }
         synchronized (budget) {
-            if (!closed && bytes != 0) {
+            if (!closed) {
                 holdings.add(use, bytes);
                 budget.add(account, use, bytes);
             }
@@ -60,6 +63,15 @@ public final class Charge implements AutoCloseable {
                 account.waits.merge(this, new Account.Wait(bytes, then), Account.Wait::and);
                 budget.waits(account);
             }
+        }
+    }
+
+    /** Like {@link #await}, but runs the action at once on this thread if the bytes fit. */
+    public void withWork(long bytes, Runnable then) {
+        if (tryAdd(Use.WORK, bytes)) {
+            then.run();
+        } else {
+            await(bytes, then);
         }
     }
 
@@ -126,8 +138,10 @@ public final class Charge implements AutoCloseable {
         if (!revoked) {
             revoked = true;
             account.execute(() -> {
-                refused(limit);
-                revoke.run();
+                if (!closed) {
+                    refused(limit);
+                    revoke.run();
+                }
             });
         }
     }

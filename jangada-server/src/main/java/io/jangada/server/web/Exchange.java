@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * client has left.
  */
 public abstract class Exchange {
-    /** The objects of the server for a call, and for each of its headers. */
+    /** The objects of the server for a call, for each of its headers, and for each unsent write. */
     private static final long CALL_BYTES = 1_500;
 
     private static final long HEADER_BYTES = 128;
+    private static final long WRITE_BYTES = 256;
 
     /** A response is written in slices of this size, which show whether its client makes progress. */
     private static final int SLICE_BYTES = 128 << 10;
@@ -121,7 +122,7 @@ public abstract class Exchange {
 
     /** Sends a part of the response, and charges it until it is sent. */
     public final void write(ByteBuf part) {
-        int bytes = part.readableBytes();
+        long bytes = WRITE_BYTES + part.readableBytes();
         charge.sending(bytes);
         while (part.readableBytes() > SLICE_BYTES) {
             Future<?> unused = send(part.readRetainedSlice(SLICE_BYTES)).addListener(sent -> charge.moved(SLICE_BYTES));

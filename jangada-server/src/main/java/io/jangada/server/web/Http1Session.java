@@ -13,6 +13,7 @@ import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -22,6 +23,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -36,8 +38,9 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
     private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_PART_BYTES = 64 << 10;
     private static final int MAX_WAITING_PARTS = 16;
-    /** A header of four bytes needs objects of this many times its size. */
-    private static final int HEADER_GROWTH = 32;
+    private static final int MAX_HEADERS = 256;
+    /** Short headers need objects of this many times their size. */
+    private static final int HEADER_GROWTH = 16;
 
     private static final long LINGER_MILLIS = 200;
 
@@ -66,8 +69,30 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
 
     /** Netty's combined codec would count "100 Continue" as the response to a request. */
     static ChannelHandler codec() {
-        return new CombinedChannelDuplexHandler<>(
-                new HttpRequestDecoder(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_PART_BYTES), new HttpResponseEncoder());
+        return new CombinedChannelDuplexHandler<>(new Decoder(), new HttpResponseEncoder());
+    }
+
+    /** Also limits the number of headers. */
+    private static final class Decoder extends HttpRequestDecoder {
+        private int headers;
+
+        Decoder() {
+            super(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_PART_BYTES);
+        }
+
+        @Override
+        protected HttpMessage createMessage(String[] firstLine) throws Exception {
+            headers = 0;
+            return super.createMessage(firstLine);
+        }
+
+        @Override
+        protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+            if (++headers > MAX_HEADERS) {
+                throw new TooLongFrameException("the request has more than " + MAX_HEADERS + " headers");
+            }
+            return super.splitHeaderName(line, start, length);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.jangada.server.web;
 
+import io.jangada.server.error.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
@@ -80,8 +82,8 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
 
     private boolean flushScheduled;
     private boolean pinged;
-    /** True while a check of incomplete requests is scheduled. */
-    private boolean checksRequests;
+    /** The next check of incomplete requests. */
+    private @Nullable Future<?> check;
 
     private Http2Session(
             Http2ConnectionDecoder decoder,
@@ -209,6 +211,9 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
     @Override
     public void channelInactive(ChannelHandlerContext channel) throws Exception {
         super.channelInactive(channel);
+        if (check != null) {
+            check.cancel(false);
+        }
         client.sessions().closed(this);
     }
 
@@ -226,6 +231,17 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
             ChannelFuture unused = encoder().writePing(channel, false, 0, channel.newPromise());
             flushSoon();
         }
+    }
+
+    @Override
+    public void onError(ChannelHandlerContext channel, boolean outbound, Throwable cause) {
+        Http2Exception known = Http2CodecUtil.getEmbeddedHttp2Exception(cause);
+        if (known instanceof Http2Exception.HeaderListSizeException && !outbound) {
+            client.account().refused(Limit.HEADER_BYTES);
+        } else if (known != null && known.error() == Http2Error.ENHANCE_YOUR_CALM) {
+            client.account().refused(Limit.CONTROL_FRAMES);
+        }
+        super.onError(channel, outbound, cause);
     }
 
     /** A lost connection is no reason for a warning. */
@@ -275,8 +291,8 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
      * Ignores the rest of a request for some time instead of resetting its stream: clients close connections with many
      * resets.
      */
-    void discardRest(Http2Stream stream) {
-        Future<?> unused = channel()
+    Future<?> discardRest(Http2Stream stream) {
+        return channel()
                 .eventLoop()
                 .schedule(() -> flushAndReset(stream, Http2Error.NO_ERROR), DISCARD_SECONDS, TimeUnit.SECONDS);
     }
@@ -292,16 +308,15 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
 
     /** Looks regularly for clients that have not sent a whole request. */
     private void checkRequestsLater() {
-        if (!checksRequests) {
-            checksRequests = true;
-            Future<?> unused = channel()
+        if (check == null) {
+            check = channel()
                     .eventLoop()
                     .schedule(this::checkRequests, client.requestTime().toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     private void checkRequests() {
-        checksRequests = false;
+        check = null;
         forEachExchange((stream, exchange) -> {
             if (stream.state().remoteSideOpen()) {
                 exchange.checkRequest();

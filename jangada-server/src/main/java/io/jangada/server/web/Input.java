@@ -10,15 +10,20 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the bytes of a connection to its codec while there is memory for more requests. It also charges the incomplete
- * headers in the codec. Used on the event loop of the connection.
+ * Passes the bytes of a connection to its codec, in short turns and while there is memory for more requests. It also
+ * charges the incomplete headers in the codec. Used on the event loop of the connection.
  */
 final class Input extends ChannelDuplexHandler {
     /** The codec may hold a frame or ordinary headers without a charge. */
     private static final long FREE_BYTES = 32 << 10;
+
+    /** Other connections are served after this time, because a few bytes can cause much work. */
+    private static final long TURN_NANOS = 2_000_000;
 
     private final Account account;
     private final Charge codec;
@@ -27,12 +32,10 @@ final class Input extends ChannelDuplexHandler {
 
     private final Runnable resume = this::resume;
     private @Nullable ChannelHandlerContext context;
-    private int pieceBytes = Integer.MAX_VALUE;
     private int growth = 1;
     private long heldBytes;
     private boolean charged;
     private boolean suspended;
-    private boolean passing;
 
     Input(Account account, Channel channel) {
         this.account = account;
@@ -51,7 +54,6 @@ final class Input extends ChannelDuplexHandler {
     /** Adapts to a codec whose objects are up to {@code factor} times as large as their bytes. */
     void setGrowth(int factor) {
         growth = factor;
-        pieceBytes = (int) (FREE_BYTES / 2 / factor);
     }
 
     /** Records that the codec has passed on all previous bytes. */
@@ -63,8 +65,9 @@ final class Input extends ChannelDuplexHandler {
     void setSuspended(boolean value) {
         boolean before = suspended;
         suspended = value;
-        if (before && !value) {
-            resume();
+        if (before && !value && context != null) {
+            // Not at once, because the codec may be in the middle of a write.
+            context.executor().execute(resume);
         }
     }
 
@@ -76,16 +79,21 @@ final class Input extends ChannelDuplexHandler {
     }
 
     private void resume() {
-        if (context != null && !passing) {
+        if (context != null) {
             pass(context);
             context.fireChannelReadComplete();
         }
     }
 
     private void pass(ChannelHandlerContext channel) {
-        passing = true;
+        long startNanos = System.nanoTime();
         while (!suspended && !unread.isEmpty()) {
-            int size = Math.min(pieceBytes, account.readableBytes(resume));
+            if (System.nanoTime() - startNanos > TURN_NANOS) {
+                // Unlike an ordinary task, this one runs after the event loop has looked at its sockets.
+                Future<?> unused = channel.executor().schedule(resume, 0, TimeUnit.NANOSECONDS);
+                break;
+            }
+            int size = account.readableBytes(resume);
             if (size == 0) {
                 break;
             }
@@ -96,7 +104,6 @@ final class Input extends ChannelDuplexHandler {
             channel.fireChannelRead(piece);
             chargeCodec(heldBytes - FREE_BYTES);
         }
-        passing = false;
         channel.channel().config().setAutoRead(unread.isEmpty());
     }
 

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports clients that take too long to send a request: it passes on {@link #LATE} as an event. The time begins with
@@ -16,7 +17,7 @@ final class RequestTimer extends ChannelInboundHandlerAdapter {
 
     private final long limitNanos;
     private boolean receiving;
-    private boolean scheduled;
+    private @Nullable Future<?> scheduled;
     private long sinceNanos;
 
     RequestTimer(Duration limit) {
@@ -28,7 +29,7 @@ final class RequestTimer extends ChannelInboundHandlerAdapter {
         if (!receiving) {
             receiving = true;
             sinceNanos = System.nanoTime();
-            if (!scheduled) {
+            if (scheduled == null) {
                 schedule(context, limitNanos);
             }
         }
@@ -41,13 +42,20 @@ final class RequestTimer extends ChannelInboundHandlerAdapter {
     }
 
     private void schedule(ChannelHandlerContext context, long nanos) {
-        scheduled = true;
-        Future<?> unused = context.executor().schedule(() -> check(context), nanos, TimeUnit.NANOSECONDS);
+        scheduled = context.executor().schedule(() -> check(context), nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Otherwise, the timer would keep a closed connection in memory. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        if (scheduled != null) {
+            scheduled.cancel(false);
+        }
     }
 
     private void check(ChannelHandlerContext context) {
-        scheduled = false;
-        if (!receiving || context.isRemoved()) {
+        scheduled = null;
+        if (!receiving) {
             return;
         }
         long left = sinceNanos + limitNanos - System.nanoTime();

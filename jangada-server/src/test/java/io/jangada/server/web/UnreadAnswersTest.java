@@ -52,7 +52,7 @@ class UnreadAnswersTest {
             Future<?> unused = channel.eventLoop()
                     .scheduleAtFixedRate(
                             () -> {
-                                if (!channel.config().isAutoRead()) {
+                                if (!channel.config().isAutoRead() && !channel.isWritable()) {
                                     paused.countDown();
                                 }
                             },

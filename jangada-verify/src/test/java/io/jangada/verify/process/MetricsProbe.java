@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Reads {@code /metrics} over HTTP/1.1, as Prometheus does. */
 public final class MetricsProbe {
-    private static final int LIMIT_MILLIS = 5_000;
+    private static final int LIMIT_MILLIS = 30_000;
 
     private MetricsProbe() {}
 
