@@ -61,7 +61,7 @@ import java.util.function.Supplier;
 final class AuthService extends AuthGrpc.AuthImplBase {
     private final AccessControl access;
     private final UpgradeGate gate;
-    private final Passwords passwords = new Passwords();
+    private final Passwords passwords;
     private final Logins logins;
     private final Headers headers;
     private final Commands commands;
@@ -70,6 +70,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     AuthService(Backend backend, Headers headers, Commands commands, CallLimits limits) {
         this.access = backend.access();
         this.gate = new UpgradeGate(backend.store(), backend.clusterView());
+        this.passwords = new Passwords(backend.budget());
         this.logins = new Logins(access, passwords);
         this.headers = headers;
         this.commands = commands;

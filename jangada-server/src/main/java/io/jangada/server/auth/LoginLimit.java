@@ -1,5 +1,6 @@
 package io.jangada.server.auth;
 
+import io.jangada.server.memory.Budget;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,11 +20,16 @@ final class LoginLimit {
     private static final long FORGOTTEN_NANOS = Duration.ofMinutes(10).toNanos();
     private static final int MAX_ENTRIES = 4_096;
 
+    /** The key, the value, and the entry and slot of the map. */
+    private static final long ENTRY_BYTES = 112;
+
     private final LongSupplier nanoClock;
+    private final Budget budget;
     private final Map<Digest, Failures> failures = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Creates an empty limit. The clock returns nanoseconds. */
-    LoginLimit(LongSupplier nanoClock) {
+    LoginLimit(LongSupplier nanoClock, Budget budget) {
+        this.budget = budget;
         this.nanoClock = nanoClock;
     }
 
@@ -44,7 +50,7 @@ final class LoginLimit {
         }
         long passed = nanoClock.getAsLong() - known.lastNanos();
         if (passed > FORGOTTEN_NANOS) {
-            failures.remove(source);
+            remove(source);
         }
         return passed >= known.pauseNanos();
     }
@@ -52,13 +58,22 @@ final class LoginLimit {
     /** Records the result of a login. */
     synchronized void record(Digest source, boolean succeeded) {
         if (succeeded) {
-            failures.remove(source);
+            remove(source);
             return;
         }
         Failures known = failures.get(source);
         failures.put(source, new Failures(known == null ? 1 : known.count() + 1, nanoClock.getAsLong()));
+        if (known == null) {
+            budget.addShared(ENTRY_BYTES);
+        }
         if (failures.size() > MAX_ENTRIES) {
-            failures.remove(failures.keySet().iterator().next());
+            remove(failures.keySet().iterator().next());
+        }
+    }
+
+    private void remove(Digest source) {
+        if (failures.remove(source) != null) {
+            budget.addShared(-ENTRY_BYTES);
         }
     }
 }

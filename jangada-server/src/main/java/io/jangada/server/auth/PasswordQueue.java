@@ -21,12 +21,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Addresses take turns, and so do the connections of an address.
- *   <li>Every second turn of an address skips the connections whose last login has failed.
+ *   <li>Every second turn of an address goes to its connection with the fewest jobs, and if possible to one whose last
+ *       login has not failed.
  *   <li>If the queue is full, it rejects the newest job of the connection with the most jobs at the address with the
  *       most jobs.
  * </ul>
  */
 final class PasswordQueue {
+    private static final Comparator<Map.Entry<LoginConnection, Deque<Job<?>>>> MODESTY = Comparator.comparingLong(
+            entry -> entry.getValue().size() + (entry.getKey().hasFailed() ? (long) Integer.MAX_VALUE : 0));
+
     private final Executor executor;
     private final int maxThreads;
     private final int maxWaiting;
@@ -41,14 +45,13 @@ final class PasswordQueue {
         final Map<LoginConnection, Deque<Job<?>>> connections = new LinkedHashMap<>();
 
         int waiting;
-        boolean skipsFailed;
+        boolean prefersModest;
 
         LoginConnection next() {
-            skipsFailed = !skipsFailed;
-            return connections.keySet().stream()
-                    .filter(connection -> !skipsFailed || !connection.hasFailed())
-                    .findFirst()
-                    .orElse(connections.keySet().iterator().next());
+            prefersModest = !prefersModest;
+            return prefersModest
+                    ? Collections.min(connections.entrySet(), MODESTY).getKey()
+                    : connections.keySet().iterator().next();
         }
     }
 

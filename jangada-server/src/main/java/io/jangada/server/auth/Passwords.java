@@ -4,6 +4,7 @@ import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
 import io.jangada.server.error.ServerError;
 import io.jangada.server.error.ServerException;
+import io.jangada.server.memory.Budget;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +35,7 @@ public final class Passwords {
     private final RecentPasswords recent = new RecentPasswords();
     private final BiPredicate<String, String> matcher;
 
-    public Passwords() {
+    public Passwords(Budget budget) {
         this(
                 PasswordHash::matches,
                 Executors.newCachedThreadPool(task -> {
@@ -42,13 +43,14 @@ public final class Passwords {
                     thread.setDaemon(true);
                     return thread;
                 }),
-                System::nanoTime);
+                System::nanoTime,
+                budget);
     }
 
     /** @param matcher returns whether a password has a hash */
-    Passwords(BiPredicate<String, String> matcher, Executor threads, LongSupplier nanoClock) {
-        this.ofUsers = new LoginLimit(nanoClock);
-        this.ofOtherNames = new LoginLimit(nanoClock);
+    Passwords(BiPredicate<String, String> matcher, Executor threads, LongSupplier nanoClock, Budget budget) {
+        this.ofUsers = new LoginLimit(nanoClock, budget);
+        this.ofOtherNames = new LoginLimit(nanoClock, budget);
         this.matcher = matcher;
         this.queue = new PasswordQueue(threads, THREADS, MAX_WAITING);
     }

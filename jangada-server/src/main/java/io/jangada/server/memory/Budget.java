@@ -101,6 +101,11 @@ public final class Budget {
         return waiting.stream().anyMatch(Account::waits);
     }
 
+    /** Adds lasting bytes that belong to no connection, or releases them if negative. The caller bounds their sum. */
+    public synchronized void addShared(long bytes) {
+        all.add(Use.LASTING, bytes);
+    }
+
     /** Returns the number of refusals because of a limit. */
     public long refusals(Limit limit) {
         return refusals.getOrDefault(limit, 0L);

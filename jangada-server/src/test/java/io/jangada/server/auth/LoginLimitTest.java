@@ -2,6 +2,8 @@ package io.jangada.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.memory.Budget;
+import io.jangada.server.memory.Budget.Use;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -9,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that failed logins slow down only the user and the address that they concern. */
 class LoginLimitTest {
     private final AtomicLong now = new AtomicLong();
-    private final LoginLimit limit = new LoginLimit(now::get);
+    private final Budget budget = new Budget(64 << 20);
+    private final LoginLimit limit = new LoginLimit(now::get, budget);
 
     private static Digest source(String user, String address) {
         return new LoginConnection(address).sourceOf(user);
@@ -60,5 +63,17 @@ class LoginLimitTest {
         assertThat(limit.permits(source("u", "a"))).isTrue();
         fail(9);
         assertThat(limit.permits(source("u", "a"))).isTrue();
+    }
+
+    @Test
+    void recordsAreChargedAndBounded() {
+        fail(100);
+        assertThat(budget.usedBytes(Use.LASTING)).isBetween(1L, 200L);
+        limit.record(source("u", "a"), true);
+        assertThat(budget.usedBytes(Use.LASTING)).isZero();
+        for (int i = 0; i < 20_000; i++) {
+            limit.record(source("u" + i, "a"), false);
+        }
+        assertThat(budget.usedBytes(Use.LASTING)).isBetween(100_000L, 512L << 10);
     }
 }

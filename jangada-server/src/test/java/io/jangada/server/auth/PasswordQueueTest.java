@@ -44,9 +44,23 @@ class PasswordQueueTest {
     }
 
     @Test
-    void theConnectionsOfAnAddressTakeTurns() {
-        flood(new LoginConnection("a"), 500);
-        assertThat(jobsBeforeClientAt("a")).isEqualTo(1);
+    void connectionsWithManyJobsDoNotDelayOthers() {
+        for (int i = 0; i < 20; i++) {
+            flood(new LoginConnection("a"), 25);
+        }
+        assertThat(jobsBeforeClientAt("a")).isZero();
+    }
+
+    @Test
+    void aConnectionWithAFailedLoginIsNotStarved() {
+        LoginConnection failed = new LoginConnection("a");
+        failed.record(failed.sourceOf("typo"), false);
+        var unused = submit("ordinary", failed);
+        for (int i = 1; i < MAX_WAITING; i++) {
+            flood(new LoginConnection("a"), 1);
+        }
+        threads.forEach(Runnable::run);
+        assertThat(order.indexOf("ordinary")).isEqualTo(1);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.Bytes;
 import io.jangada.server.error.ServerError;
+import io.jangada.server.memory.Budget;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,8 @@ class PasswordsTest {
                 return PasswordHash.matches(password, hash);
             },
             threads::add,
-            () -> 0);
+            () -> 0,
+            new Budget(1 << 20));
 
     private CompletableFuture<?> start(String user, String password, LoginConnection from) {
         return passwords.check(user, password, STATE, from);
