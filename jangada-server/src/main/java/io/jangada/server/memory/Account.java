@@ -17,6 +17,9 @@ public final class Account {
     /** The objects and buffers of an idle connection. */
     static final long CONNECTION_BYTES = 12 << 10;
 
+    /** If a connection delivers this much in a tick, its requests may be slow only because the server is. */
+    private static final long BUSY_BYTES = 8 << 10;
+
     final Budget budget;
     final InetAddress address;
     final Holdings ofAddress;
@@ -28,6 +31,9 @@ public final class Account {
     private final Executor executor;
     /** Continues to read the connection; null unless its input waits. */
     private @Nullable Runnable reader;
+
+    /** The input since the last tick. */
+    private long admittedBytes;
 
     /** The memory for work that a call waits for, and the action that needs it. */
     record Wait(long bytes, Runnable then) {
@@ -60,18 +66,20 @@ public final class Account {
     }
 
     /**
-     * Returns the number of bytes of the connection that may be decoded before the next call. If it is 0, the action
-     * runs when there is memory again.
+     * Returns how many of the bytes that have arrived may be decoded now. If the result is −1, the action runs when
+     * there is memory again.
      */
-    public int readableBytes(Runnable whenReadable) {
+    public int admit(int bytes, Runnable whenReadable) {
         synchronized (budget) {
             if (budget.fits(this, Use.REQUESTS, 0)) {
                 // Ten bytes of HTTP/2 can start a call.
-                return budget.isTight() ? 128 : 1024;
+                int piece = Math.min(bytes, budget.isTight() ? 128 : 1024);
+                admittedBytes += piece;
+                return piece;
             }
             reader = whenReadable;
             budget.waits(this);
-            return 0;
+            return -1;
         }
     }
 
@@ -131,9 +139,10 @@ public final class Account {
                     charge.revoke(Limit.MEMORY_WAIT);
                 }
                 receivedBytes += charge.receivedBytes();
-                charge.age(isPaused());
+                charge.age(isPaused(), admittedBytes >= BUSY_BYTES);
             }
         }
+        admittedBytes = 0;
     }
 
     void execute(Runnable action) {

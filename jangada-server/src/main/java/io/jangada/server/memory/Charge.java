@@ -124,10 +124,11 @@ public final class Charge implements AutoCloseable {
      * Lets one tick pass in which calls wait for memory.
      *
      * @param paused whether the server does not read the connection, so that the client cannot make progress
+     * @param busy whether the client sends as fast as a busy server reads
      */
-    void age(boolean paused) {
+    void age(boolean paused, boolean busy) {
         boolean needsClient = receiving || unsentBytes > 0;
-        boolean stalled = needsClient && !paused;
+        boolean stalled = !paused && (unsentBytes > 0 || (receiving && !busy));
         age = stalled ? age + STALLED_AGE : needsClient || account.waits.containsKey(this) ? age + 1 : 0;
         if (age > MAX_AGE) {
             revoke(stalled ? Limit.STALLED_CLIENT : Limit.MEMORY_WAIT);

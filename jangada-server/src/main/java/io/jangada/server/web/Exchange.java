@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Exchange {
     /** The objects of the server for a call, for each of its headers, and for each unsent write. */
-    private static final long CALL_BYTES = 1_500;
+    private static final long CALL_BYTES = 1_700;
 
     private static final long HEADER_BYTES = 128;
     private static final long WRITE_BYTES = 256;

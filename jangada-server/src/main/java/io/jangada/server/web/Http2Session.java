@@ -29,6 +29,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -65,6 +66,10 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
     private static final int RESET_SECONDS = 5;
 
     private static final int MAX_RESETS = RESET_SECONDS * MAX_STREAMS;
+
+    /** Headers with few values. Others could fill the table for compression, whose size the client chooses. */
+    private static final Set<String> COMPRESSED_HEADERS =
+            Set.of(":status", "content-type", "grpc-status", "grpc-accept-encoding");
 
     /** The time in which a client must stop sending a request that has its response. */
     private static final long DISCARD_SECONDS = 10;
@@ -141,6 +146,7 @@ final class Http2Session extends Http2ConnectionHandler implements Session {
                     .initialWindowSize(STREAM_WINDOW_BYTES)
                     .maxHeaderListSize(MAX_HEADER_BYTES)
                     .maxConcurrentStreams(MAX_STREAMS));
+            headerSensitivityDetector((name, value) -> !COMPRESSED_HEADERS.contains(name.toString()));
             decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_SECONDS);
             encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_SECONDS);
             encoderEnforceMaxQueuedControlFrames(MAX_UNSENT_CONTROL_FRAMES);

@@ -93,8 +93,8 @@ final class Input extends ChannelDuplexHandler {
                 Future<?> unused = channel.executor().schedule(resume, 0, TimeUnit.NANOSECONDS);
                 break;
             }
-            int size = account.readableBytes(resume);
-            if (size == 0) {
+            int size = account.admit(unread.element().readableBytes(), resume);
+            if (size < 0) {
                 break;
             }
             ByteBuf piece = unread.element().readableBytes() > size

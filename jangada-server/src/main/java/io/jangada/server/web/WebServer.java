@@ -17,10 +17,12 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -53,12 +55,7 @@ public final class WebServer implements AutoCloseable {
     public static WebServer start(
             EventLoopGroup eventLoops, List<WebAddress> addresses, Routes routes, ClientLimits limits) {
         WebServer server = new WebServer();
-        // The event loops take turns, so the time of the budget stands still while one of them is blocked.
-        limits.budget().tickWith(tick -> {
-            if (!eventLoops.isShuttingDown()) {
-                Future<?> unused = eventLoops.schedule(tick, Budget.TICK_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        });
+        limits.budget().tickWith(tick -> runAfter(Budget.TICK_MILLIS, eventLoops.iterator(), tick));
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
                 .channel(channelType(eventLoops))
@@ -82,6 +79,15 @@ public final class WebServer implements AutoCloseable {
         } catch (Throwable e) {
             server.stopListening();
             throw e;
+        }
+    }
+
+    /** Runs a task after a pause, and after each event loop has looked at its sockets again. */
+    private static void runAfter(long millis, Iterator<EventExecutor> loops, Runnable task) {
+        EventExecutor loop = loops.next();
+        if (!loop.isShuttingDown()) {
+            Runnable next = loops.hasNext() ? () -> runAfter(0, loops, task) : task;
+            Future<?> unused = loop.schedule(next, millis, TimeUnit.MILLISECONDS);
         }
     }
 

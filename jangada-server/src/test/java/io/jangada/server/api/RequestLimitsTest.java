@@ -16,7 +16,9 @@ import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.server.error.Limit;
 import io.jangada.server.memory.Budget;
 import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.web.Http2Frames;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -140,6 +142,28 @@ class RequestLimitsTest {
                 .hasSizeLessThan(1_000);
     }
 
+    /** A client can allow a table of any size for the compression of headers. */
+    @Test
+    void theTextOfAnErrorIsNotKeptForCompression() throws IOException {
+        String method = "KV/" + "z".repeat(100);
+        try (Socket socket = connect()) {
+            socket.getOutputStream()
+                    .write(new Http2Frames()
+                            .begin()
+                            .headers(1, method)
+                            .headers(3, method)
+                            .toByteArray());
+            DataInputStream input = new DataInputStream(socket.getInputStream());
+            int length = 0;
+            for (int stream = 0; stream != 3; input.skipNBytes(length)) {
+                length = input.readInt() >>> 8;
+                input.skipNBytes(1);
+                stream = input.readInt();
+            }
+            assertThat(length).isGreaterThan(80);
+        }
+    }
+
     @Test
     void watchesAreChargedWithTheirKeys() throws InterruptedException {
         Received<WatchResponse> responses = new Received<>();
@@ -195,10 +219,15 @@ class RequestLimitsTest {
         assertThat(budget.refusals(Limit.HEADER_BYTES)).isOne();
     }
 
-    private String http(String requests) throws IOException {
+    private Socket connect() throws IOException {
         URI address = URI.create("http://" + port.authority());
-        try (Socket socket = new Socket(address.getHost(), address.getPort())) {
-            socket.setSoTimeout(60_000);
+        Socket socket = new Socket(address.getHost(), address.getPort());
+        socket.setSoTimeout(60_000);
+        return socket;
+    }
+
+    private String http(String requests) throws IOException {
+        try (Socket socket = connect()) {
             socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }

@@ -78,7 +78,7 @@ class BudgetTest {
             if (paused || missing == 0 || revoked) {
                 return false;
             }
-            paused = account.readableBytes(() -> paused = false) == 0;
+            paused = account.admit(PIECE, () -> paused = false) < 0;
             if (!paused) {
                 charge.add(Use.REQUESTS, PIECE);
                 charge.moved(PIECE);
@@ -178,6 +178,21 @@ class BudgetTest {
             ticks(1);
         }
         assertThat(reader.revoked).isEqualTo(bytesPerTick < MIB).isEqualTo(waiting.done);
+    }
+
+    @Test
+    void aClientIsNotStalledWhileTheServerReadsItSlowly() throws Exception {
+        Upload slow = new Upload(connect(1), 0);
+        slow.charge.add(Use.REQUESTS, 4 * MIB);
+        connect(1).charge(() -> {}).await(100 * MIB, () -> {});
+        for (int piece = 0; piece < 800; piece++) {
+            assertThat(slow.account.admit(PIECE, () -> {})).isEqualTo(1024);
+            slow.charge.moved(1024);
+            ticks(piece % 8 == 7 ? 1 : 0);
+        }
+        assertThat(slow.revoked).isFalse();
+        ticks(21);
+        assertThat(slow.revoked).isTrue();
     }
 
     @Test

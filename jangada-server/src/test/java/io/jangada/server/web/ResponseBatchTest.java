@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 /** Small responses bypass the encoder of Netty, and must keep its rules. */
 class ResponseBatchTest {
     private static final Http2Headers HEADERS =
-            new DefaultHttp2Headers().status("200").add("name", "first");
-    private static final Http2Headers TRAILERS = new DefaultHttp2Headers().add("name", "last");
+            new DefaultHttp2Headers().status("200").add("grpc-status", "first");
+    private static final Http2Headers TRAILERS = new DefaultHttp2Headers().add("grpc-status", "last");
     private static final int CONTENT_BYTES = 1_000;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -101,7 +101,7 @@ class ResponseBatchTest {
             @Override
             public void onHeadersRead(
                     ChannelHandlerContext context, int stream, Http2Headers headers, int padding, boolean last) {
-                names.add(headers.get("name") + (last ? "." : ""));
+                names.add(headers.get("grpc-status") + (last ? "." : ""));
             }
 
             @Override
@@ -119,7 +119,7 @@ class ResponseBatchTest {
             respond(2);
             ChannelFuture unused = exchanges
                     .remove()
-                    .write(new DefaultHttp2Headers().status("200").add("name", "other"), true);
+                    .write(new DefaultHttp2Headers().status("200").add("grpc-status", "other"), true);
             respond(1);
         });
         receive();
