@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,9 @@ public abstract class Exchange {
 
     /** A response is written in slices of this size, which show whether its client makes progress. */
     private static final int SLICE_BYTES = 128 << 10;
+
+    /** A percent sign that begins no escape stands for itself. Netty's decoder would throw an exception. */
+    private static final Pattern LONE_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
     private final Map<String, String> commonHeaders = new LinkedHashMap<>(0);
     private final Charge charge;
@@ -158,7 +162,7 @@ public abstract class Exchange {
     private QueryStringDecoder decoded() {
         QueryStringDecoder known = target;
         if (known == null) {
-            known = new QueryStringDecoder(target());
+            known = new QueryStringDecoder(LONE_PERCENT.matcher(target()).replaceAll("%25"));
             target = known;
         }
         return known;

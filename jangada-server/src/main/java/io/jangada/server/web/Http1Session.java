@@ -25,15 +25,19 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/1.1 connection. Its requests are handled one after the other. If a client sends the next one early, it waits.
  */
 final class Http1Session extends ChannelInboundHandlerAdapter implements Session {
+    private static final Logger LOG = LoggerFactory.getLogger(Http1Session.class);
     private static final int MAX_LINE_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_PART_BYTES = 64 << 10;
@@ -262,7 +266,13 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements Session
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
-        // The connection is lost, or the client does not speak HTTP.
+        // Lost connections and invalid TLS records are normal.
+        if (!(cause instanceof IOException || cause.getCause() instanceof IOException)) {
+            LOG.error(
+                    "closing the connection from {} after an unexpected error",
+                    channel.channel().remoteAddress(),
+                    cause);
+        }
         ChannelFuture unused = channel.close();
     }
 

@@ -101,10 +101,17 @@ public final class PemFile {
         } catch (GeneralSecurityException | RuntimeException e) {
             // The parsers of the JDK throw unchecked exceptions for some damaged input.
             throw problem(
-                    "certificate " + number + " in it is damaged or not supported (" + e.getMessage()
-                            + "). Create it again",
+                    "certificate " + number + " in it is damaged or not supported" + reasonOf(e) + ". Create it again",
                     e);
         }
+    }
+
+    /** Returns the reason of the JDK in parentheses, without its class names, or nothing if it gives none. */
+    private static String reasonOf(Exception failure) {
+        String reason = failure.getMessage();
+        return reason == null || failure instanceof RuntimeException
+                ? ""
+                : " (" + reason.replaceAll("\\bjava\\.[\\w.]+Exception(: )?", "") + ")";
     }
 
     /** Returns the first private key: PKCS#8, PKCS#1 (RSA) or SEC1 (EC). */
