@@ -21,6 +21,11 @@ interface FuzzTarget extends AutoCloseable {
         return 256 << 10;
     }
 
+    /** Returns the further bytes for each byte of an input. Garbage counts too, including that of Jazzer's hooks. */
+    default long bytesPerInputByte() {
+        return 1 << 10;
+    }
+
     /** Returns the bytes that have been allocated for inputs so far. The default counts the current thread. */
     default long allocatedBytes() {
         return InputCheck.THREADS.getCurrentThreadAllocatedBytes();
@@ -29,6 +34,16 @@ interface FuzzTarget extends AutoCloseable {
     /** Returns the CPU time that has been used for inputs so far. The default counts the current thread. */
     default long cpuNanos() {
         return InputCheck.THREADS.getCurrentThreadCpuTime();
+    }
+
+    /** Returns whether the target looks for findings in the log. Otherwise, the fuzzer runs without a log. */
+    default boolean readsLog() {
+        return false;
+    }
+
+    /** Returns whether this is the address of the target. Jazzer prevents and reports all other connections. */
+    default boolean listensOn(String host, int port) {
+        return false;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.ServerCommand;
 import io.jangada.verify.process.TreeRemoval;
 import java.io.File;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,8 +41,22 @@ final class Fuzzer {
             "XPathInjection");
 
     /** Jazzer reads all classes on its class path at the start, so large libraries that no target uses stay off it. */
-    private static final Pattern TEST_LIBRARIES =
-            Pattern.compile("archunit|assertj|byte-buddy|etcd-java|grpc-netty-shaded|jetcd|junit|vertx");
+    private static final Pattern TEST_LIBRARIES = Pattern.compile(
+            "archunit|assertj|byte-buddy|etcd-java|grpc-netty-shaded|jackson|jangada-testkit|jetcd|junit|vertx");
+
+    /** Jazzer also reads all modules of the JDK, unless they are limited. */
+    private static final String MODULES = Stream.of(
+                    "java.instrument",
+                    "java.logging",
+                    "java.naming",
+                    "java.xml",
+                    "jdk.attach",
+                    "jdk.crypto.ec",
+                    "jdk.jfr",
+                    "jdk.management",
+                    "jdk.unsupported")
+            .filter(name -> ModuleFinder.ofSystem().find(name).isPresent())
+            .collect(Collectors.joining(","));
 
     private final FuzzTarget target;
     private final Path folder;
@@ -97,11 +112,15 @@ final class Fuzzer {
         writeStartInputs();
         List<String> command = new ArrayList<>(List.of(ServerCommand.java(), "-Xmx512m", "-XX:+UseSerialGC"));
         command.addAll(javaOptions);
+        command.add("--limit-modules=" + MODULES);
         command.addAll(List.of(
                 "-XX:-OmitStackTraceInFastThrow",
+                "-XX:+EnableDynamicAgentLoading",
                 "-Djdk.attach.allowAttachSelf=true",
                 "-Djava.io.tmpdir=" + Files.createDirectories(folder.resolve("tmp")),
-                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+                target.readsLog()
+                        ? "-Dlogback.configurationFile=io/jangada/server/logback.xml"
+                        : "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-cp",
                 joined(ServerCommand.classPath().stream().filter(Fuzzer::isNeeded)),
                 "com.code_intelligence.jazzer.Jazzer",

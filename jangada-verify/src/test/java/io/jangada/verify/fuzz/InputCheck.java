@@ -8,9 +8,6 @@ import java.time.Duration;
 final class InputCheck {
     static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** Two bytes of input can become several objects, and garbage counts too. */
-    private static final long BYTES_PER_INPUT_BYTE = 1_024;
-
     /** An input takes about a millisecond. This is CPU time, so the load of the machine has little effect. */
     private static final Duration MAX_CPU_TIME = Duration.ofSeconds(1);
 
@@ -19,7 +16,7 @@ final class InputCheck {
     /** Returns whether the parser accepts the input. */
     static boolean run(FuzzTarget target, byte[] input) throws Exception {
         Cost cost = measure(target, input);
-        long maxBytes = target.fixedBytes() + BYTES_PER_INPUT_BYTE * input.length;
+        long maxBytes = target.fixedBytes() + target.bytesPerInputByte() * input.length;
         if (cost.bytes() > maxBytes || cost.nanos() > MAX_CPU_TIME.toNanos()) {
             // The first input that reaches a class also pays for loading and instrumenting it.
             cost = measure(target, input);

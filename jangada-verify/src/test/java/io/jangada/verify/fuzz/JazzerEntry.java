@@ -2,6 +2,7 @@ package io.jangada.verify.fuzz;
 
 import static java.util.Objects.requireNonNull;
 
+import com.code_intelligence.jazzer.api.BugDetectors;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ public final class JazzerEntry {
                 .asSubclass(FuzzTarget.class)
                 .getDeclaredConstructor()
                 .newInstance();
+        AutoCloseable unused = BugDetectors.allowNetworkConnections(target::listensOn);
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws Exception {

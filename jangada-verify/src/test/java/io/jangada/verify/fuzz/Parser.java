@@ -2,13 +2,18 @@ package io.jangada.verify.fuzz;
 
 /** The parsers that are fuzzed. */
 enum Parser {
-    PEER(PeerTarget.class, 20_000),
-    REMOTE(RemoteTarget.class, 10_000),
-    LOG(LogTarget.class, 2_000),
-    SNAPSHOT(SnapshotTarget.class, 3_000),
+    PEER(PeerTarget.class, 10_000),
+    REMOTE(RemoteTarget.class, 5_000),
+    LOG(LogTarget.class, 1_000),
+    SNAPSHOT(SnapshotTarget.class, 1_500),
     BACKUP(BackupTarget.class, 2_000),
-    MEMBERS(MembersTarget.class, 2_000),
-    COMMAND(CommandTarget.class, 10_000);
+    MEMBERS(MembersTarget.class, 1_000),
+    PEM(PemTarget.class, 1_000),
+    CONFIG(ConfigTarget.class, 1_000),
+    JSON(JsonTarget.class, 3_000),
+    HTTP(HttpTarget.class, 300),
+    GRPC(GrpcTarget.class, 300),
+    COMMAND(CommandTarget.class, 5_000);
 
     private final Class<? extends FuzzTarget> type;
 

@@ -2,6 +2,7 @@ package io.jangada.verify.fuzz;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the exception of a parser is a clear error. */
@@ -48,7 +49,13 @@ final class Rejection {
     }
 
     private static boolean isAccident(@Nullable Throwable failure) {
-        return failure != null
-                && (ACCIDENTS.stream().anyMatch(type -> type.isInstance(failure)) || isAccident(failure.getCause()));
+        if (failure == null) {
+            return false;
+        }
+        // The parsers of the JDK for certificates have such accidents, which we can only catch.
+        boolean ours = Stream.of(failure.getStackTrace())
+                .noneMatch(call -> call.getClassName().startsWith("sun.security."));
+        return (ours && ACCIDENTS.stream().anyMatch(type -> type.isInstance(failure)))
+                || isAccident(failure.getCause());
     }
 }
