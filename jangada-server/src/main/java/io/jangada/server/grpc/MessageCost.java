@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.jangada.kv.model.KvError;
 import io.jangada.server.error.Limit;
@@ -13,12 +14,10 @@ import io.jangada.server.error.ServerError;
 import io.jangada.server.memory.Charge;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the memory that a request needs when it is parsed and executed, from its bytes alone. */
+/** Checks the fields of a request and computes its memory from its bytes alone, and parses it after that. */
 public final class MessageCost {
     private static final int MAX_FIELDS = 100_000;
 
@@ -36,7 +35,7 @@ public final class MessageCost {
     /** Shorter messages are not scanned, so most short-lived servers never load the descriptors. */
     private static final int TINY_BYTES = 64;
 
-    private static final Map<String, Descriptor> TYPES = new ConcurrentHashMap<>();
+    private static final Status MALFORMED = Status.INTERNAL.withDescription("Invalid protobuf byte sequence");
 
     private final CodedInputStream input;
     private final Descriptor root;
@@ -59,18 +58,35 @@ public final class MessageCost {
         if (message.readableBytes() <= TINY_BYTES) {
             return (long) message.readableBytes() * FIELD_BYTES;
         }
-        Descriptor type = TYPES.computeIfAbsent(
-                method.getFullMethodName(),
-                name -> ((Message) method.parseRequest(InputStream.nullInputStream())).getDescriptorForType());
+        Descriptor type = prototypeOf(method).getDescriptorForType();
         MessageCost cost = new MessageCost(message, type, charge);
         try {
             cost.scan(type, 1);
         } catch (IOException e) {
-            throw Status.INTERNAL
-                    .withDescription("Invalid protobuf byte sequence")
-                    .asRuntimeException();
+            throw MALFORMED.asRuntimeException();
         }
         return cost.bytes + (long) COPIES * message.readableBytes();
+    }
+
+    /** Parses a request. The parser of the method itself would allow only 50 nested transactions. */
+    public static <Q> Q parse(MethodDescriptor<Q, ?> method, ByteBuf message) {
+        CodedInputStream input = CodedInputStream.newInstance(message.nioBuffer());
+        input.setRecursionLimit(MAX_LEVELS);
+        try {
+            Message request = prototypeOf(method).getParserForType().parseFrom(input);
+            input.checkLastTagWas(0);
+            return marshallerOf(method).getMessageClass().cast(request);
+        } catch (IOException e) {
+            throw MALFORMED.asRuntimeException();
+        }
+    }
+
+    private static <Q> PrototypeMarshaller<Q> marshallerOf(MethodDescriptor<Q, ?> method) {
+        return (PrototypeMarshaller<Q>) method.getRequestMarshaller();
+    }
+
+    private static Message prototypeOf(MethodDescriptor<?, ?> method) {
+        return (Message) Objects.requireNonNull(marshallerOf(method).getMessagePrototype());
     }
 
     /** Scans the fields of a message, or of an unknown group if the type is null. */

@@ -1,6 +1,5 @@
 package io.jangada.server.grpc;
 
-import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.server.error.Limit;
@@ -132,7 +131,7 @@ final class MessageReader<Q> {
             return null;
         }
         bytes.skipBytes(size);
-        return method.parseRequest(new Content(message));
+        return MessageCost.parse(method, message);
     }
 
     /** Releases the memory of the message that was just parsed. */
@@ -158,12 +157,5 @@ final class MessageReader<Q> {
     /** Frees the unread bytes. */
     void close() {
         resize(0);
-    }
-
-    /** The content of one message. Parsers use its length. */
-    private static final class Content extends ByteBufInputStream implements KnownLength {
-        Content(ByteBuf bytes) {
-            super(bytes);
-        }
     }
 }

@@ -3,8 +3,8 @@ package io.jangada.server.json;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.jangada.server.grpc.MessageCost;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,11 +37,9 @@ final class JsonRequests {
 
     /** Parses the result of {@link #messages}. */
     static <Q> List<Q> parse(MethodDescriptor<Q, ?> method, List<ByteBuf> messages) {
-        List<Q> requests = new ArrayList<>();
-        for (ByteBuf message : messages) {
-            requests.add(method.parseRequest(new ByteBufInputStream(message)));
-        }
-        return requests;
+        return messages.stream()
+                .map(message -> MessageCost.parse(method, message))
+                .toList();
     }
 
     /**
