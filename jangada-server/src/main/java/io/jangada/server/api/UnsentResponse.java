@@ -34,7 +34,7 @@ final class UnsentResponse {
                 ? clientMillis + MARGIN_MILLIS
                 : PATIENCE_MILLIS + 1_000 * answerBytes / LEAST_BYTES_PER_SECOND;
         Future<?> alarm = call.eventLoop().schedule(() -> close(call), allowedMillis, TimeUnit.MILLISECONDS);
-        call.whenSent(() -> alarm.cancel(false));
+        call.charge().cancelWhenClosed(alarm);
     }
 
     private static void close(IncomingCall call) {

@@ -22,7 +22,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +50,6 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     private byte @Nullable [] smallMessage;
 
     private @Nullable MessageBatch batch;
-    private @Nullable Runnable whenSent;
     private boolean headersSent;
     private boolean cancelled;
     private @Nullable ChannelFuture end;
@@ -234,12 +232,10 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         }
         release();
         writeBatch();
-        ChannelFuture last = smallMessage != null && status.isOk()
+        end = smallMessage != null && status.isOk()
                 ? exchange.writeSmall(GrpcHeaders.RESPONSE, smallMessage, GrpcHeaders.trailers(status))
                 : exchange.write(
                         headersSent ? GrpcHeaders.trailers(status) : GrpcHeaders.withoutMessages(status), true);
-        end = last;
-        whenSent(last);
         if (service != null && !cancelled) {
             service.onComplete();
         }
@@ -295,21 +291,6 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     }
 
     @Override
-    public final void whenSent(Runnable action) {
-        whenSent = action;
-        if (end != null) {
-            whenSent(end);
-        }
-    }
-
-    private void whenSent(ChannelFuture last) {
-        Runnable action = whenSent;
-        if (action != null) {
-            Future<?> unused = last.addListener(done -> action.run());
-        }
-    }
-
-    @Override
     public final void writable() {
         if (service != null && !isClosed()) {
             pass(nextPart == null ? service::onReady : nextPart);
@@ -320,9 +301,6 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     public final void canceled() {
         cancelled = true;
         release();
-        if (end == null && whenSent != null) {
-            whenSent.run();
-        }
         if (service != null) {
             run(service::onCancel);
         }

@@ -88,9 +88,6 @@ public interface IncomingCall {
     /** Returns whether the client has received most of the previous parts. */
     boolean isWritable();
 
-    /** Runs an action when the last byte of the response was sent, or the connection was closed. */
-    void whenSent(Runnable action);
-
     /** Holds the current call of each thread. */
     final class Current {
         private static final FastThreadLocal<IncomingCall> CALL = new FastThreadLocal<>();

@@ -24,7 +24,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -181,11 +180,5 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
     @Override
     public boolean requiresLeader() {
         return false;
-    }
-
-    @Override
-    public void whenSent(Runnable action) {
-        ChannelFuture last = end == null ? channel().closeFuture() : end;
-        Future<?> unused = last.addListener(done -> action.run());
     }
 }

@@ -3,6 +3,9 @@ package io.jangada.server.memory;
 import io.jangada.server.error.Limit;
 import io.jangada.server.memory.Budget.Holdings;
 import io.jangada.server.memory.Budget.Use;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
 
 /** The memory of one call in the {@link Budget}. A closed charge holds nothing and gets nothing. Thread-safe. */
 public final class Charge implements AutoCloseable {
@@ -21,6 +24,7 @@ public final class Charge implements AutoCloseable {
     /** The bytes that the client has sent or read since the age was reset. */
     private long movedBytes;
 
+    private final List<Future<?>> timers = new ArrayList<>(0);
     private int age;
     private boolean revoked;
     private volatile boolean closed;
@@ -168,11 +172,23 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    /** Ties a timer to this charge, because the timer would keep the call in memory. */
+    public void cancelWhenClosed(Future<?> timer) {
+        synchronized (budget) {
+            if (closed) {
+                timer.cancel(false);
+            } else {
+                timers.add(timer);
+            }
+        }
+    }
+
     @Override
     public void close() {
         synchronized (budget) {
             if (!closed) {
                 closed = true;
+                timers.forEach(timer -> timer.cancel(false));
                 account.charges.remove(this);
                 account.waits.remove(this);
                 budget.add(account, Use.LASTING, -holdings.of(Use.LASTING));

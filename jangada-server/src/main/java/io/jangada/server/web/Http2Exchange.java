@@ -12,7 +12,6 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
-import java.util.concurrent.Future;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +24,6 @@ public final class Http2Exchange extends Exchange {
     private final Http2Stream stream;
     private final Http2Headers headers;
     private Listener listener = Listener.NONE;
-    /** The reset of the stream if its request continues after the response. */
-    private @Nullable Future<?> reset;
-
     private boolean received;
     private boolean begun;
     private boolean ended;
@@ -130,7 +126,7 @@ public final class Http2Exchange extends Exchange {
         begun = true;
         ended = last;
         if (last && !received && stream.state().remoteSideOpen()) {
-            reset = session.discardRest(stream);
+            charge().cancelWhenClosed(session.discardRest(stream));
         }
         return session.write(stream, part, last);
     }
@@ -188,9 +184,6 @@ public final class Http2Exchange extends Exchange {
         if (!ended) {
             ended = true;
             listener.canceled();
-        }
-        if (reset != null) {
-            reset.cancel(false);
         }
         charge().close();
     }
