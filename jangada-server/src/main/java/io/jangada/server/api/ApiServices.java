@@ -33,7 +33,7 @@ public final class ApiServices implements GrpcServices.Source {
     /** The number of bytes by which a message may exceed the maximum request size, as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-    /** Fewer than the limits of the gateway and of the queue for reads. */
+    /** Fewer than the default limits of the gateway and of the queue for reads. */
     private static final int BUSY_REQUESTS = 4_000;
 
     /** The services that reflection describes. */
@@ -68,11 +68,10 @@ public final class ApiServices implements GrpcServices.Source {
 
     /** Returns the limits for calls. */
     public static GrpcLimits limits(Backend backend) {
-        int busyRequests = Math.min(BUSY_REQUESTS, backend.limits().maxPendingRequests() / 4);
         return new GrpcLimits(
                 backend.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES,
                 method -> requireUser(backend, method),
-                () -> backend.gateway().pending() + backend.readPool().queued() > busyRequests,
+                () -> backend.gateway().pending() + backend.readPool().queued() > BUSY_REQUESTS,
                 GrpcErrors::statusOf);
     }
 
