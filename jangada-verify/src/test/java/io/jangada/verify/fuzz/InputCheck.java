@@ -11,14 +11,19 @@ final class InputCheck {
     /** An input takes about a millisecond. This is CPU time, so the load of the machine has little effect. */
     private static final Duration MAX_CPU_TIME = Duration.ofSeconds(1);
 
+    /**
+     * The first input that reaches a class also pays for loading and instrumenting it, and a server may finish that
+     * during the next runs. A fault of the parser exceeds the limit in each run.
+     */
+    private static final int MAX_RUNS = 8;
+
     private InputCheck() {}
 
     /** Returns whether the parser accepts the input. */
     static boolean run(FuzzTarget target, byte[] input) throws Exception {
         Cost cost = measure(target, input);
         long maxBytes = target.fixedBytes() + target.bytesPerInputByte() * input.length;
-        if (cost.bytes() > maxBytes || cost.nanos() > MAX_CPU_TIME.toNanos()) {
-            // The first input that reaches a class also pays for loading and instrumenting it.
+        for (int run = 1; run < MAX_RUNS && (cost.bytes() > maxBytes || cost.nanos() > MAX_CPU_TIME.toNanos()); run++) {
             cost = measure(target, input);
         }
         if (cost.bytes() > maxBytes) {
