@@ -287,6 +287,9 @@ public final class SnapshotFiles implements SnapshotStore {
         }
         StoredSnapshot stored = catalog.acquire(snapshot);
         if (stored == null) {
+            if (offset > 0) {
+                catalog.deletedTooEarly();
+            }
             return NOTHING;
         }
         try {

@@ -202,6 +202,29 @@ class SnapshotFilesTest {
     }
 
     @Test
+    void twoTransfersFinishAlthoughManySnapshotsAreTakenBetweenTheirReads() throws IOException {
+        SnapshotMeta[] sent = new SnapshotMeta[2];
+        int[] offsets = new int[2];
+        int index = 5;
+        for (int turn = 0; turn < 16; turn++) {
+            int follower = turn % 2;
+            for (int i = 0; i < 5; i++) {
+                snapshots.take(index++, 1, MEMBERS, state(bytes(30)));
+            }
+            if (offsets[follower] == 30) {
+                continue;
+            }
+            if (offsets[follower] == 0 || snapshots.read(sent[follower], offsets[follower], 10).length == 0) {
+                sent[follower] = snapshots.newest().orElseThrow();
+                offsets[follower] = snapshots.read(sent[follower], 0, 10).length;
+            } else {
+                offsets[follower] += 10;
+            }
+        }
+        assertThat(offsets).containsExactly(30, 30);
+    }
+
+    @Test
     void aTransferContinuesAfterARestart() throws IOException {
         byte[] content = bytes(9_000);
         SnapshotMeta meta = foreign(90, content);

@@ -27,8 +27,8 @@ public final class SnapshotCatalog {
                     (StoredSnapshot snapshot) -> snapshot.meta().index())
             .thenComparingLong(snapshot -> snapshot.meta().term());
 
-    /** A transfer counts as stopped if nothing is read while this many snapshots are taken. */
-    private static final int IDLE_ROUNDS = 4;
+    private static final int MIN_IDLE_ROUNDS = 4;
+    private static final int MAX_IDLE_ROUNDS = 64;
 
     private final List<StoredSnapshot> snapshots = new ArrayList<>();
     private final Map<String, Integer> readers = new HashMap<>();
@@ -37,6 +37,8 @@ public final class SnapshotCatalog {
     private final Map<String, Integer> transfers = new HashMap<>();
 
     private @Nullable StoredSnapshot beingSent;
+    /** A transfer counts as stopped if nothing is read while this many snapshots are taken. */
+    private int idleRounds = MIN_IDLE_ROUNDS;
 
     public synchronized Optional<StoredSnapshot> newest() {
         return snapshots.isEmpty() ? Optional.empty() : Optional.of(snapshots.get(snapshots.size() - 1));
@@ -154,10 +156,19 @@ public final class SnapshotCatalog {
         if (wasLastPiece) {
             transfers.remove(snapshot.name());
             beingSent = snapshot.equals(beingSent) ? null : beingSent;
+            idleRounds = transfers.isEmpty() ? MIN_IDLE_ROUNDS : idleRounds;
         } else {
             transfers.put(snapshot.name(), 0);
             beingSent = snapshot;
         }
+    }
+
+    /**
+     * Records that a transfer still needed a deleted snapshot. Later transfers get more time, because slow ones would
+     * otherwise restart each other without end.
+     */
+    public synchronized void deletedTooEarly() {
+        idleRounds = Math.min(2 * idleRounds, MAX_IDLE_ROUNDS);
     }
 
     /**
@@ -169,7 +180,7 @@ public final class SnapshotCatalog {
         names.removeIf(readers::containsKey);
         damaged.removeAll(names);
         transfers.replaceAll((name, rounds) -> rounds + 1);
-        transfers.values().removeIf(rounds -> rounds > IDLE_ROUNDS);
+        transfers.values().removeIf(rounds -> rounds > idleRounds);
         for (StoredSnapshot snapshot : List.copyOf(snapshots.subList(0, Math.max(0, snapshots.size() - retained)))) {
             if (!readers.containsKey(snapshot.name())
                     && !snapshot.equals(beingSent)
