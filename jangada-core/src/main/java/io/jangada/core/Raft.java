@@ -93,7 +93,7 @@ public final class Raft {
 
     /**
      * Returns the membership to connect to. On a damaged log, it contains further members as learners, because only
-     * they may have the missing entries.
+     * they may have the missing entries. It lacks the identity of the group until that is committed.
      */
     public Membership knownMembership() {
         return roles.knownMembership();

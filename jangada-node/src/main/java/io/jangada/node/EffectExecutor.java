@@ -33,6 +33,8 @@ final class EffectExecutor<R> {
     /** The last index that has been passed to the applier. */
     private volatile long passedToApplier;
 
+    private boolean identityIsUncommitted;
+
     /**
      * Creates an executor.
      *
@@ -121,7 +123,7 @@ final class EffectExecutor<R> {
         for (String warning : effects.warnings()) {
             LOG.warn("node {}: {}", raft.status().self(), warning);
         }
-        if (effects.membership() != null) {
+        if (effects.membership() != null || (identityIsUncommitted && effects.applyTo() > 0)) {
             connectToMembers();
         }
     }
@@ -160,6 +162,8 @@ final class EffectExecutor<R> {
     /** Passes the members to the transport. */
     void connectToMembers() {
         Membership members = raft.knownMembership();
+        identityIsUncommitted =
+                members.identity() != raft.status().currentMembership().identity();
         if (!members.isNone()) {
             transport.members(group, members);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.Membership;
@@ -70,6 +71,27 @@ class FoundingTest {
         CompletableFuture<?> changed = leader.changeMembership(change, Duration.ofSeconds(5));
         group.pass(3_000);
         assertThat(changed).isCompleted();
+    }
+
+    /** A later leader can commit another identity, and the transport would then keep this node out of its group. */
+    @Test
+    void theTransportLearnsTheIdentityOnlyWhenItIsCommitted() {
+        group.lost = message -> message instanceof AppendResponse response && response.matchIndex() > 1;
+        group.connectAll(true);
+        LocalNode<String> leader = group.elect();
+        group.pass(200);
+        long identity = leader.status().raft().currentMembership().identity();
+        assertThat(identity).isNotZero();
+        assertThat(group.reportedMemberships.values())
+                .extracting(Membership::identity)
+                .containsOnly(0L);
+
+        group.lost = message -> false;
+        group.pass(3_000);
+
+        assertThat(group.reportedMemberships.values())
+                .extracting(Membership::identity)
+                .containsOnly(identity);
     }
 
     @Test

@@ -109,9 +109,19 @@ public final class Roles {
         return removal.isRemoved();
     }
 
-    /** Returns the membership in force, with the members after gaps of a damaged log as learners. */
+    /**
+     * Returns the membership in force, with the members after gaps of a damaged log as learners. It has an identity
+     * only if that is committed: a later leader can commit another one, whose nodes would refuse this node.
+     */
     public Membership knownMembership() {
-        return context.damage.knownMembership();
+        Membership known = context.damage.knownMembership();
+        // A leader appends a membership only after the previous one is committed.
+        long committed =
+                Math.max(context.log.commitIndex(), context.memberships.latest().index() - 1);
+        if (known.identity() == context.memberships.at(committed).membership().identity()) {
+            return known;
+        }
+        return new Membership(known.voters(), known.learners(), known.outgoing(), known.promotions(), known.info());
     }
 
     /** Returns what a damaged disk has lost. */
