@@ -99,10 +99,6 @@ final class RequestDecoder {
         return branch;
     }
 
-    /**
-     * Uses only the operand that belongs to the target, as in etcd. If the request sets another one, the comparison
-     * uses zero or an empty value.
-     */
     /** Rejects a value for another target, which etcd ignores. Zero is harmless, because it is the default. */
     private static void requireOnlyTarget(io.jangada.etcd.rpc.Compare compare, Compare.Target target, long number) {
         long given = compare.getVersion() | compare.getCreateRevision() | compare.getModRevision() | compare.getLease();
