@@ -66,6 +66,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final Headers headers;
     private final Commands commands;
     private final CallLimits limits;
+    private final StoreReads reads;
 
     AuthService(Backend backend, Headers headers, Commands commands, CallLimits limits) {
         this.access = backend.access();
@@ -75,6 +76,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.headers = headers;
         this.commands = commands;
         this.limits = limits;
+        this.reads = new StoreReads(backend.readPool());
     }
 
     @Override
@@ -178,7 +180,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             String name, StreamObserver<T> observer, BiFunction<AuthState, Caller, T> answer) {
         UnaryCall<T> call = UnaryCall.begin(name, observer, limits);
         call.step(() ->
-                call.replyAfter(commands.readBarrier(call), index -> answer.apply(access.state(), call.caller())));
+                reads.sendAfter(commands.readBarrier(call), call, () -> answer.apply(access.state(), call.caller())));
     }
 
     @Override

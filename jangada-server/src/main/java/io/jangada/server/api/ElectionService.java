@@ -49,6 +49,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final Waiting waiting;
     private final CallLimits limits;
     private final Executor reads;
+    private final StoreReads responses;
     private final OpenStreams streams;
 
     ElectionService(
@@ -66,6 +67,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         this.waiting = waiting;
         this.limits = limits;
         this.reads = backend.readPool().small();
+        this.responses = new StoreReads(backend.readPool());
         this.streams = streams;
     }
 
@@ -138,16 +140,13 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         UnaryCall<LeaderResponse> call = UnaryCall.begin("leader", observer, limits);
         Bytes prefix = WaitingLine.prefix(ByteStrings.of(request.getName()));
-        call.step(() -> call.replyAfter(
-                commands.readBarrier(call)
-                        .thenApplyAsync(
-                                index -> access.read(call.caller(), all(prefix), () -> line.first(prefix)), reads),
-                first -> {
-                    if (first == null) {
-                        throw new ExplainedException(NO_LEADER);
-                    }
-                    return response(first);
-                }));
+        call.step(() -> responses.sendAfter(commands.readBarrier(call), call, () -> {
+            KeyValue first = access.read(call.caller(), all(prefix), () -> line.first(prefix));
+            if (first == null) {
+                throw new ExplainedException(NO_LEADER);
+            }
+            return response(first);
+        }));
     }
 
     private static RangeRequest all(Bytes prefix) {

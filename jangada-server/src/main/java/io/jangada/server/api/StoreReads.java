@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.kv.model.RangeScan;
@@ -8,6 +9,7 @@ import io.jangada.server.error.Limit;
 import io.jangada.server.error.ServerException;
 import io.jangada.server.memory.Budget.Use;
 import io.jangada.server.memory.ResponseMeter;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,6 +52,30 @@ final class StoreReads {
     /** Reads a range on another thread and passes on the result on that thread. */
     <A> void readRange(UnaryCall<?> call, Function<ResponseMeter, A> query, Consumer<A> then) {
         enqueue(threads.small(), call, 0, () -> readKey(call, query, then));
+    }
+
+    /**
+     * Builds a response on another thread and sends it. For responses whose size depends on the state, and is known
+     * only when they are complete. The supplier can run several times.
+     */
+    <T extends MessageLite> void send(UnaryCall<T> call, Supplier<T> answer) {
+        Function<ResponseMeter, T> query = meter -> {
+            T response = answer.get();
+            meter.accept(response.getSerializedSize());
+            return response;
+        };
+        call.step(() -> readRange(call, query, response -> call.reply(() -> response)));
+    }
+
+    /** Like {@link #send}, after a read barrier. */
+    <T extends MessageLite> void sendAfter(CompletableFuture<?> barrier, UnaryCall<T> call, Supplier<T> answer) {
+        Future<?> unused = barrier.whenComplete((index, failure) -> {
+            if (failure == null) {
+                send(call, answer);
+            } else {
+                call.fail(failure);
+            }
+        });
     }
 
     /**

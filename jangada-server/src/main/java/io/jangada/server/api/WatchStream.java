@@ -42,6 +42,9 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     /** A progress report checks all watches. With more than these, requests that arrive together share one. */
     private static final int FEW_WATCHES = 100;
 
+    /** A batch of this size needs no reservation, which would take the lock of the budget once more. */
+    private static final long UNRESERVED_BYTES = 4 << 10;
+
     private final WatchService service;
     private final Caller caller = Caller.current();
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
@@ -216,13 +219,12 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     @Override
     void ready() {
         try {
-            while (isReady() && !queue.isEmpty() && hasMemory()) {
+            while (isReady() && !queue.isEmpty() && !awaitsMemory) {
                 ClientWatch watch = removeFirst(queue);
                 if (watch.position().readsStore()) {
                     lagging.add(watch);
                 } else {
-                    watch.dequeued();
-                    deliver(watch, watch.poll());
+                    deliverRecent(watch);
                 }
             }
             readStore();
@@ -239,16 +241,28 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         return first;
     }
 
-    /** Returns whether the budget permits another response. If not, {@link #ready} is called when it does. */
-    private boolean hasMemory() {
-        if (!awaitsMemory && !charge().tryAdd(Use.WORK, 0)) {
-            awaitsMemory = true;
-            charge().await(0, () -> {
-                awaitsMemory = false;
-                ready();
-            });
+    /** Delivers recent changes as soon as there is memory to encode them. Until then, the watches share them. */
+    private void deliverRecent(ClientWatch watch) {
+        WatchBatch batch = watch.poll();
+        long bytes = reservationFor(batch);
+        if (charge().tryAdd(Use.WORK, bytes)) {
+            deliverReserved(watch, batch, bytes);
+            return;
         }
-        return !awaitsMemory;
+        awaitsMemory = true;
+        charge().await(bytes, () -> {
+            awaitsMemory = false;
+            resume(watch, batch, bytes);
+        });
+    }
+
+    /** The upper limit lets a revision of any size pass. Its response is charged in full while it is sent. */
+    private static long reservationFor(WatchBatch batch) {
+        long bytes = 0;
+        for (WatchEvent event : batch.events()) {
+            bytes += event.sizeBytes();
+        }
+        return bytes <= UNRESERVED_BYTES ? 0 : Math.min(bytes, READ_BYTES);
     }
 
     /** Reads the next changes of one watch from the store, on another thread. */
@@ -281,12 +295,25 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     private void storeRead(ClientWatch watch, WatchBatch batch) {
         readsStore = false;
-        watch.dequeued();
-        deliver(watch, batch);
-        charge().add(Use.WORK, -READ_BYTES);
-        // Further changes may have become available during the read.
+        resume(watch, batch, READ_BYTES);
+    }
+
+    /** Delivers a batch that was polled earlier, and continues with the other watches. */
+    private void resume(ClientWatch watch, WatchBatch batch, long reservedBytes) {
+        try {
+            deliverReserved(watch, batch, reservedBytes);
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+        // Further changes may have become available since the poll.
         enqueue(watch);
         ready();
+    }
+
+    private void deliverReserved(ClientWatch watch, WatchBatch batch, long reservedBytes) {
+        watch.dequeued();
+        deliver(watch, batch);
+        charge().add(Use.WORK, -reservedBytes);
     }
 
     private void deliver(ClientWatch watch, WatchBatch batch) {

@@ -45,7 +45,7 @@ public final class Http2Frames {
                 ByteBuffer.allocate(6).putChar(key).putInt(value).array());
     }
 
-    /** Adds the headers of a call, without its request. */
+    /** Adds the headers of a call, without its request. The method is a path, or a name such as {@code KV/Put}. */
     public Http2Frames headers(int stream, String method) {
         return frame(HEADERS, END_HEADERS, stream, block(method).toByteArray());
     }
@@ -76,7 +76,7 @@ public final class Http2Frames {
         block.write(0x83);
         block.write(0x86);
         block.write(0x04);
-        text(block, "/etcdserverpb." + method);
+        text(block, method.startsWith("/") ? method : "/etcdserverpb." + method);
         block.write(0x0f);
         block.write(31 - 15);
         text(block, "application/grpc");

@@ -1,0 +1,168 @@
+package io.jangada.server.api;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.protobuf.ByteString;
+import io.jangada.etcd.election.LeaderRequest;
+import io.jangada.etcd.rpc.AuthGrpc;
+import io.jangada.etcd.rpc.AuthRoleAddRequest;
+import io.jangada.etcd.rpc.KVGrpc;
+import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.WatchCreateRequest;
+import io.jangada.etcd.rpc.WatchGrpc;
+import io.jangada.etcd.rpc.WatchProgressRequest;
+import io.jangada.etcd.rpc.WatchRequest;
+import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.server.error.Limit;
+import io.jangada.server.memory.Budget;
+import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.memory.Charge;
+import io.jangada.server.web.Http2Frames;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Stores one large item and makes the server send it to many clients, which needs several times the budget. */
+class ManyResponsesTest {
+    private static final int CLIENTS = 50;
+    private static final int LARGE_BYTES = 1 << 20;
+    private static final ByteString KEY = ByteString.copyFromUtf8("e/1");
+    private static final WatchRequest WATCH = WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))
+            .build();
+
+    private final Budget budget = new Budget(16 << 20);
+    private final TestPort port = new TestPort(budget);
+    private final List<Socket> sockets = new ArrayList<>();
+
+    @AfterEach
+    void close() throws IOException, InterruptedException {
+        try (port) {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+            MemoryLimitsTest.awaitFree(budget);
+        }
+    }
+
+    @Test
+    void unreadEventsStayWithinTheBudget() throws IOException, InterruptedException {
+        for (int i = 0; i < CLIENTS; i++) {
+            awaitMessage(call("Watch/Watch", WATCH.toByteArray()));
+        }
+        put(LARGE_BYTES);
+        assertBoundedUntilClientsAreRevoked();
+    }
+
+    @Test
+    void unreadLeadersStayWithinTheBudget() throws IOException, InterruptedException {
+        put(LARGE_BYTES);
+        LeaderRequest request =
+                LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build();
+        for (int i = 0; i < CLIENTS; i++) {
+            Socket unused = call("/v3electionpb.Election/Leader", request.toByteArray());
+        }
+        assertBoundedUntilClientsAreRevoked();
+    }
+
+    @Test
+    void unreadRolesStayWithinTheBudget() throws IOException, InterruptedException {
+        AuthRoleAddRequest role =
+                AuthRoleAddRequest.newBuilder().setName("r".repeat(LARGE_BYTES)).build();
+        assertThat(port.client()
+                        .build(AuthGrpc.AuthBlockingStub.class)
+                        .roleAdd(role)
+                        .hasHeader())
+                .isTrue();
+        for (int i = 0; i < CLIENTS; i++) {
+            Socket unused = call("Auth/RoleList", new byte[0]);
+        }
+        assertBoundedUntilClientsAreRevoked();
+    }
+
+    @Test
+    void aWatchThatWaitsForMemoryKeepsItsOrder() throws InterruptedException {
+        put(100_000);
+        Received<WatchResponse> responses = new Received<>();
+        var requests = port.client().build(WatchGrpc.WatchStub.class).watch(responses);
+        WatchRequest.Builder withPrevious = WATCH.toBuilder();
+        withPrevious.getCreateRequestBuilder().setPrevKv(true);
+        requests.onNext(withPrevious.build());
+        long start = responses.next().getHeader().getRevision();
+
+        // Small requests pass a full budget, but the event with the large previous value does not.
+        try (Charge others = requireNonNull(budget.open(InetAddress.getLoopbackAddress(), Runnable::run, 100))
+                .charge(() -> {})) {
+            others.add(Use.WORK, 2 * budget.limitBytes());
+            put(1);
+            await("a waiting watch", budget::hasWaiting);
+            put(2);
+            requests.onNext(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                    .build());
+        }
+
+        assertThat(responses.next(3))
+                .extracting(response -> response.getHeader().getRevision() - start, WatchResponse::getEventsCount)
+                .containsExactly(tuple(1L, 1), tuple(2L, 1), tuple(2L, 0));
+    }
+
+    private void put(int valueBytes) {
+        PutRequest request = PutRequest.newBuilder()
+                .setKey(KEY)
+                .setValue(ByteString.copyFrom(new byte[valueBytes]))
+                .build();
+        assertThat(port.client().build(KVGrpc.KVBlockingStub.class).put(request).hasHeader())
+                .isTrue();
+    }
+
+    /** Starts a call on a new connection, on which the server may send only 64 KiB. */
+    private Socket call(String method, byte[] request) throws IOException {
+        URI address = URI.create("http://" + port.authority());
+        Socket socket = new Socket(address.getHost(), address.getPort());
+        sockets.add(socket);
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream()
+                .write(new Http2Frames()
+                        .begin()
+                        .headers(1, method)
+                        .request(1, request)
+                        .toByteArray());
+        return socket;
+    }
+
+    private static void awaitMessage(Socket socket) throws IOException {
+        DataInputStream input = new DataInputStream(socket.getInputStream());
+        int lengthAndType;
+        do {
+            lengthAndType = input.readInt();
+            input.skipNBytes(5 + (lengthAndType >>> 8));
+        } while ((lengthAndType & 0xff) != 0);
+    }
+
+    /** A response is charged twice while it is encoded, so the sum can exceed the budget for a moment. */
+    private void assertBoundedUntilClientsAreRevoked() throws InterruptedException {
+        await("a revoked call", () -> {
+            assertThat(budget.usedBytes(Use.WORK)).isLessThan(2 * budget.limitBytes());
+            return budget.refusals(Limit.STALLED_CLIENT) > 0;
+        });
+    }
+
+    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime() - deadline).as("waiting for " + what).isNegative();
+            Thread.sleep(5);
+        }
+    }
+}
