@@ -58,6 +58,8 @@ public final class ApiServices implements GrpcServices.Source {
     private @Nullable Waiting waiting;
 
     public ApiServices(Backend backend, OpenStreams streams) {
+        // Services are created for their first call, but a missing library must fail the start.
+        Class<?> unused = KVGrpc.class;
         ServerLimits limits = backend.limits();
         this.backend = backend;
         this.streams = streams;

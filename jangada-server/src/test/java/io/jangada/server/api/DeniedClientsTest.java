@@ -90,7 +90,7 @@ class DeniedClientsTest {
                 "election/observe {'name':'<NAME>'}",
                 "election/campaign {'name':'<NAME>','lease':11}",
                 "election/proclaim {'leader':{'name':'<NAME>','key':'<NAME/7>','rev':4,'lease':11}}",
-                "election/resign {'leader':{'name':'<NAME>','key':'<NAME/7>','rev':4,'lease':11}}",
+                "election/resign {'leader':{'name':'<NAME>','key':'<NAME/7>','rev':4,'lease':7}}",
                 "auth/user/get {'name':'NAME'}",
                 "auth/user/delete {'name':'NAME'}",
                 "auth/user/changepw {'name':'NAME','password':'a'}",
