@@ -24,6 +24,7 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.memory.Charge;
 import io.jangada.server.memory.ResponseMeter;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,6 +158,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         /** The last check of the keys of a lease. The checks of a stream run one after the other. */
         private CompletableFuture<?> checked = CompletableFuture.completedFuture(null);
 
+        /** Pending renewals stay in memory after the end of the stream, so they have a charge of their own. */
+        private final Charge memory = charge().detachWork();
+
         private int pending;
 
         KeepAliveStream(StreamObserver<LeaseKeepAliveResponse> observer) {
@@ -168,10 +172,13 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             long id = request.getID();
             CompletableFuture<Renewal> renewing = renewIfPermitted(id);
             pending++;
-            charge().add(Use.WORK, RENEWAL_BYTES);
+            memory.add(Use.WORK, RENEWAL_BYTES);
             Future<?> unused = renewing.whenComplete((renewal, failure) -> inOrder(() -> {
                 pending--;
-                charge().add(Use.WORK, -RENEWAL_BYTES);
+                memory.add(Use.WORK, -RENEWAL_BYTES);
+                if (hasEnded()) {
+                    close();
+                }
                 if (failure != null) {
                     fail(failure);
                     return;
@@ -214,6 +221,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
 
         @Override
-        void close() {}
+        void close() {
+            if (pending == 0) {
+                memory.close();
+            }
+        }
     }
 }

@@ -121,7 +121,8 @@ final class MessageReader<Q> {
         ByteBuf message = bytes.getByte(bytes.readerIndex()) == 0 ? content : decompressed(content);
         if (workBytes == 0) {
             workBytes = MessageCost.of(method, message, charge);
-            waiting = workBytes > 0 && !charge.tryAdd(Use.WORK, workBytes);
+            // An empty message causes work too, so it also waits while the budget is full.
+            waiting = !charge.tryAdd(Use.WORK, workBytes);
         }
         if (waiting) {
             charge.await(workBytes, () -> {

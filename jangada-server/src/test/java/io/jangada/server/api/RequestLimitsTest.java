@@ -187,6 +187,30 @@ class RequestLimitsTest {
         assertThat(budget.usedBytes(Use.LASTING)).isBetween(4_800_000L, 4_900_000L);
     }
 
+    /** Without a majority, renewals stay in memory until their deadline, also after their stream has ended. */
+    @Test
+    void emptyRenewalsWaitForMemory() throws IOException, InterruptedException {
+        for (int i = 0; i < 10_000; i++) {
+            port.node().hangNext();
+        }
+        Http2Frames frames = new Http2Frames().begin();
+        for (int stream = 1; stream < 40; stream += 2) {
+            frames.headers(stream, "Lease/LeaseKeepAlive").emptyRequests(stream, 3_000);
+            if (stream < 30) {
+                frames.cancel(stream);
+            }
+        }
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(frames.toByteArray());
+            long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+            while (!budget.hasWaiting() && System.nanoTime() - deadline < 0) {
+                Thread.sleep(5);
+            }
+            assertThat(budget.hasWaiting()).isTrue();
+            assertThat(budget.usedBytes(Use.WORK)).isLessThanOrEqualTo(budget.limitBytes());
+        }
+    }
+
     @Test
     void writesOfMoreThanTheBudgetWait() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();

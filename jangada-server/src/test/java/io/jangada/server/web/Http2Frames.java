@@ -98,6 +98,11 @@ public final class Http2Frames {
         return frame(DATA, END_STREAM, stream, prefixed);
     }
 
+    /** Adds this many empty requests of a stream, in one frame. */
+    public Http2Frames emptyRequests(int stream, int count) {
+        return frame(DATA, 0, stream, new byte[5 * count]);
+    }
+
     public Http2Frames cancel(int stream) {
         return frame(RESET, 0, stream, number(CANCEL));
     }
