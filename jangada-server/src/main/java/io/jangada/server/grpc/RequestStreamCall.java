@@ -3,18 +3,24 @@ package io.jangada.server.grpc;
 import io.grpc.ServerMethodDefinition;
 import io.jangada.server.web.Http2Exchange;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A call with any number of requests. While the service wants none, the client can only send as much as fits into the
  * window of the stream.
  */
 final class RequestStreamCall<Q, A> extends GrpcCall<Q, A> {
+    /** Other calls are served after this time, because a window of compressed requests can cause seconds of work. */
+    private static final long TURN_NANOS = 2_000_000;
+
     /** The number of requests that the service wants now. */
     private int wanted;
     /** The received bytes for which the client may not send others yet. */
     private int unconsumed;
 
     private boolean passing;
+    private boolean awaitsTurn;
     private boolean halfClosed;
 
     RequestStreamCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, GrpcLimits limits) {
@@ -60,7 +66,8 @@ final class RequestStreamCall<Q, A> extends GrpcCall<Q, A> {
         MessageReader<Q> reader = reader();
         passing = true;
         try {
-            while (reader.hasNext() && wanted > 0) {
+            long startNanos = System.nanoTime();
+            while (reader.hasNext() && wanted > 0 && !awaitsTurn) {
                 Q message = reader.next(this::passKept);
                 if (message == null) {
                     break;
@@ -68,6 +75,9 @@ final class RequestStreamCall<Q, A> extends GrpcCall<Q, A> {
                 wanted--;
                 service().onMessage(message);
                 reader.handled();
+                if (reader.unreadBytes() > 0 && System.nanoTime() - startNanos > TURN_NANOS) {
+                    awaitTurn();
+                }
             }
         } finally {
             passing = false;
@@ -83,9 +93,19 @@ final class RequestStreamCall<Q, A> extends GrpcCall<Q, A> {
         }
     }
 
-    /** Returns for how many bytes the client may send others: for all, unless the service wants no requests. */
+    private void awaitTurn() {
+        awaitsTurn = true;
+        Runnable resume = () -> {
+            awaitsTurn = false;
+            passKept();
+        };
+        // Unlike an ordinary task, this one runs after the event loop has looked at its sockets.
+        Future<?> unused = eventLoop().schedule(resume, 0, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns for how many bytes the client may send others: for all, unless requests have to wait. */
     private int consumed() {
-        int held = wanted > 0 ? 0 : Math.min(unconsumed, reader().unreadBytes());
+        int held = wanted > 0 && !awaitsTurn ? 0 : Math.min(unconsumed, reader().unreadBytes());
         int consumed = unconsumed - held;
         unconsumed = held;
         return consumed;

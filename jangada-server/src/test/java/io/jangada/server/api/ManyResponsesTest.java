@@ -22,6 +22,7 @@ import io.jangada.server.memory.Charge;
 import io.jangada.server.web.Http2Frames;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -32,7 +33,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Stores one large item and makes the server send it to many clients, which needs several times the budget. */
+/** Makes a server owe more responses than fit into its budget, mostly one large item to many clients. */
 class ManyResponsesTest {
     private static final int CLIENTS = 50;
     private static final int LARGE_BYTES = 1 << 20;
@@ -101,9 +102,8 @@ class ManyResponsesTest {
         long start = responses.next().getHeader().getRevision();
 
         // Small requests pass a full budget, but the event with the large previous value does not.
-        try (Charge others = requireNonNull(budget.open(InetAddress.getLoopbackAddress(), Runnable::run, 100))
-                .charge(() -> {})) {
-            others.add(Use.WORK, 2 * budget.limitBytes());
+        Charge others = fillBudget();
+        try (others) {
             put(1);
             await("a waiting watch", budget::hasWaiting);
             put(2);
@@ -117,6 +117,39 @@ class ManyResponsesTest {
                 .containsExactly(tuple(1L, 1), tuple(2L, 1), tuple(2L, 0));
     }
 
+    /** Without a majority, renewals stay in memory until their deadline, also after their stream has ended. */
+    @Test
+    void emptyRenewalsWaitForMemory() throws IOException, InterruptedException {
+        for (int i = 0; i < 10_000; i++) {
+            port.node().hangNext();
+        }
+        // The renewals of one stream fit into the allowance of the connection, but not those of two.
+        byte[] renewals = new byte[5 * 30];
+        Charge others = fillBudget();
+        try (others) {
+            OutputStream output = connect().getOutputStream();
+            output.write(new Http2Frames()
+                    .begin()
+                    .headers(1, "Lease/LeaseKeepAlive")
+                    .data(1, renewals)
+                    .toByteArray());
+            await("30 renewals", () -> budget.usedBytes(Use.WORK) >= 2 * budget.limitBytes() + 30 * 400);
+            output.write(new Http2Frames()
+                    .cancel(1)
+                    .headers(3, "Lease/LeaseKeepAlive")
+                    .data(3, renewals)
+                    .toByteArray());
+            await("a waiting renewal", budget::hasWaiting);
+        }
+    }
+
+    private Charge fillBudget() {
+        Charge charge = requireNonNull(budget.open(InetAddress.getLoopbackAddress(), Runnable::run, 100))
+                .charge(() -> {});
+        charge.add(Use.WORK, 2 * budget.limitBytes());
+        return charge;
+    }
+
     private void put(int valueBytes) {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(KEY)
@@ -128,16 +161,21 @@ class ManyResponsesTest {
 
     /** Starts a call on a new connection, on which the server may send only 64 KiB. */
     private Socket call(String method, byte[] request) throws IOException {
-        URI address = URI.create("http://" + port.authority());
-        Socket socket = new Socket(address.getHost(), address.getPort());
-        sockets.add(socket);
-        socket.setSoTimeout(60_000);
+        Socket socket = connect();
         socket.getOutputStream()
                 .write(new Http2Frames()
                         .begin()
                         .headers(1, method)
                         .request(1, request)
                         .toByteArray());
+        return socket;
+    }
+
+    private Socket connect() throws IOException {
+        URI address = URI.create("http://" + port.authority());
+        Socket socket = new Socket(address.getHost(), address.getPort());
+        sockets.add(socket);
+        socket.setSoTimeout(60_000);
         return socket;
     }
 

@@ -119,6 +119,38 @@ class RequestLimitsTest {
         assertThat(budget.refusals(Limit.REQUEST_BYTES)).isOne();
     }
 
+    /** The requests wait until the client can receive. Unpacking each takes much longer than a turn. */
+    @Test
+    void streamsWithWaitingRequestsTakeTurns() throws IOException {
+        char window = 4;
+        ByteString key = ByteString.copyFrom(new byte[1_500_000]);
+        byte[] emptyRange = compressed(WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key).setRangeEnd(key.substring(0, 2)))
+                .build()
+                .toByteArray());
+        Http2Frames frames = new Http2Frames().begin().setting(window, 0);
+        frames.headers(1, "Watch/Watch").headers(3, "Watch/Watch");
+        for (int i = 0; i < 10; i++) {
+            frames.data(1, emptyRange).data(3, emptyRange);
+        }
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(frames.setting(window, 65_535).toByteArray());
+            DataInputStream input = new DataInputStream(socket.getInputStream());
+            List<Integer> streams = new ArrayList<>();
+            while (streams.size() < 20) {
+                int lengthAndType = input.readInt();
+                input.skipNBytes(1);
+                int stream = input.readInt();
+                ByteBuffer content = ByteBuffer.wrap(input.readNBytes(lengthAndType >>> 8));
+                while ((lengthAndType & 0xff) == 0 && content.hasRemaining()) {
+                    streams.add(stream);
+                    content.position(content.position() + 5 + content.getInt(content.position() + 1));
+                }
+            }
+            assertThat(streams.subList(0, 10)).contains(1, 3);
+        }
+    }
+
     @Test
     void credentialsAreCheckedBeforeALargeBodyIsParsed() throws IOException {
         TestUsers unused = new TestUsers(port);
@@ -185,30 +217,6 @@ class RequestLimitsTest {
         requests.onNext(create.build());
         assertThat(responses.next().getCancelReason()).isEmpty();
         assertThat(budget.usedBytes(Use.LASTING)).isBetween(4_800_000L, 4_900_000L);
-    }
-
-    /** Without a majority, renewals stay in memory until their deadline, also after their stream has ended. */
-    @Test
-    void emptyRenewalsWaitForMemory() throws IOException, InterruptedException {
-        for (int i = 0; i < 10_000; i++) {
-            port.node().hangNext();
-        }
-        Http2Frames frames = new Http2Frames().begin();
-        for (int stream = 1; stream < 40; stream += 2) {
-            frames.headers(stream, "Lease/LeaseKeepAlive").emptyRequests(stream, 3_000);
-            if (stream < 30) {
-                frames.cancel(stream);
-            }
-        }
-        try (Socket socket = connect()) {
-            socket.getOutputStream().write(frames.toByteArray());
-            long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-            while (!budget.hasWaiting() && System.nanoTime() - deadline < 0) {
-                Thread.sleep(5);
-            }
-            assertThat(budget.hasWaiting()).isTrue();
-            assertThat(budget.usedBytes(Use.WORK)).isLessThanOrEqualTo(budget.limitBytes());
-        }
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class Http2Frames {
         return frame(WINDOW_UPDATE, 0, stream, number(moreBytes));
     }
 
-    Http2Frames setting(char key, int value) {
+    public Http2Frames setting(char key, int value) {
         return frame(
                 SETTINGS,
                 0,
@@ -98,9 +98,9 @@ public final class Http2Frames {
         return frame(DATA, END_STREAM, stream, prefixed);
     }
 
-    /** Adds this many empty requests of a stream, in one frame. */
-    public Http2Frames emptyRequests(int stream, int count) {
-        return frame(DATA, 0, stream, new byte[5 * count]);
+    /** Adds requests of a stream with their prefixes, in one frame. */
+    public Http2Frames data(int stream, byte[] content) {
+        return frame(DATA, 0, stream, content);
     }
 
     public Http2Frames cancel(int stream) {
