@@ -189,6 +189,9 @@ final class Applier<R> implements Worker {
                 runTrial();
             }
             endBatch();
+            if (machine.restores().isTentative()) {
+                return requests.failOverdueReads(machine.restores().deadlineNanos());
+            }
             return machine.restores().isOpen() ? machine.restores().deadlineNanos() : trigger.deadlineNanos();
         } catch (UserCalls.AbandonedException e) {
             failAll(RequestErrors::closed);

@@ -110,7 +110,7 @@ final class RequestErrors {
                         + " the state machine faster");
     }
 
-    private static RaftException notApplied(Request request, String why) {
+    static RaftException notApplied(Request request, String why) {
         return request instanceof Request.Read<?> && !(request instanceof Request.AppliedChange)
                 ? new ReadTimeoutException(why)
                 : new OutcomeUnknownException("the request was committed, but this node has not applied it: " + why);

@@ -134,6 +134,26 @@ final class WaitingRequests<R> {
         }
     }
 
+    /**
+     * Fails the overdue reads while a trial holds them. Returns the next deadline, or {@code otherNanos} if that is
+     * earlier.
+     */
+    long failOverdueReads(long otherNanos) {
+        long nowNanos = clock.nanoTime();
+        long nextNanos = otherNanos;
+        List<Request.Read<?>> waiting = List.copyOf(reads);
+        reads.removeIf(read -> nowNanos - read.deadlineNanos >= 0);
+        for (Request.Read<?> read : waiting) {
+            if (nowNanos - read.deadlineNanos < 0) {
+                nextNanos = read.deadlineNanos - nextNanos < 0 ? read.deadlineNanos : nextNanos;
+            } else {
+                readCount.decrementAndGet();
+                read.fail(RequestErrors.notApplied(read, "this node tests a backup and waits for the decision on it"));
+            }
+        }
+        return nextNanos;
+    }
+
     private void run(Request.Read<?> read) {
         boolean valid;
         running = read;

@@ -12,6 +12,7 @@ import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.api.spi.Backup;
@@ -241,6 +242,18 @@ class RestoreTest {
         assertThat(state).isCompletedWithValue(List.of("old"));
         assertThat(failureOf(restored)).isInstanceOf(OutcomeUnknownException.class);
         assertServes("old");
+    }
+
+    @Test
+    void aBarrierThatWaitsForATrialEndsAtItsDeadline() {
+        loseDecision();
+        assertThat(restore("a,b")).isNotDone();
+        group.pass(100);
+
+        CompletableFuture<Long> barrier = leader.barrier(Duration.ofMillis(50));
+        group.pass(60);
+
+        assertThat(failureOf(barrier)).isInstanceOf(ReadTimeoutException.class);
     }
 
     @Test
