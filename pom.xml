@@ -8,7 +8,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada-bom</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>jangada-bom/pom.xml</relativePath>
+    <relativePath>bom/pom.xml</relativePath>
   </parent>
 
   <artifactId>jangada-parent</artifactId>
@@ -18,26 +18,26 @@
   <description>Raft consensus for the JVM: a library, and a replicated key-value server that speaks the etcd v3 API.</description>
 
   <modules>
-    <module>jangada-bom</module>
-    <module>jangada-core</module>
-    <module>jangada-api</module>
-    <module>jangada-node</module>
-    <module>jangada-storage</module>
-    <module>jangada-transport</module>
-    <module>jangada-session</module>
-    <module>jangada-bundle</module>
-    <module>jangada-micrometer</module>
-    <module>jangada-examples</module>
-    <module>jangada-testkit</module>
-    <module>jangada-remote</module>
-    <module>jangada-spring-boot-starter</module>
-    <module>jangada-kv</module>
-    <module>jangada-etcd-proto</module>
-    <module>jangada-server</module>
-    <module>jangada-embedded</module>
-    <module>jangada-cli</module>
-    <module>jangada-verify</module>
-    <module>jangada-bench</module>
+    <module>bom</module>
+    <module>library/core</module>
+    <module>library/api</module>
+    <module>library/node</module>
+    <module>library/storage</module>
+    <module>library/transport</module>
+    <module>library/session</module>
+    <module>library/jangada</module>
+    <module>integrations/micrometer</module>
+    <module>examples</module>
+    <module>testing/testkit</module>
+    <module>integrations/remote</module>
+    <module>integrations/spring-boot-starter</module>
+    <module>server/kv</module>
+    <module>server/etcd-proto</module>
+    <module>server/server</module>
+    <module>server/embedded</module>
+    <module>server/cli</module>
+    <module>testing/verify</module>
+    <module>bench/benchmarks</module>
   </modules>
 
   <properties>
@@ -546,7 +546,7 @@
       <!-- Other Raft libraries, for ./jangada bench with the option compare. No other build downloads them. -->
       <id>compare</id>
       <modules>
-        <module>jangada-bench-others</module>
+        <module>bench/others</module>
       </modules>
     </profile>
     <profile>

@@ -1,0 +1,184 @@
+package io.jangada.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.Jangada;
+import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.api.ResultAt;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.node.SnapshotPolicy;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the code of docs/library/starting-a-node.md and its guides with three nodes. */
+@Timeout(90)
+final class EmbeddingPageTest {
+    private final Path folder;
+    private final List<String> addresses;
+    private final List<ReplicatedMap> maps = new ArrayList<>();
+    private final List<RaftNode<String>> nodes = new ArrayList<>();
+
+    EmbeddingPageTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        this.addresses = FreeAddresses.take(4);
+    }
+
+    @BeforeEach
+    void startThree() throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            maps.add(new ReplicatedMap());
+            nodes.add(startOne(id));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(RaftNode::close);
+    }
+
+    private RaftNode<String> startOne(int id) throws IOException {
+        Jangada<String> builder = Jangada.builder(maps.get(id - 1))
+                .directory(folder.resolve("node" + id))
+                .snapshots(SnapshotPolicy.ON_REQUEST)
+                .snapshotLimits(new SnapshotLimits(5, 1 << 10, 100 << 20))
+                .leaseReads(true);
+        for (int other = 1; other <= 3; other++) {
+            String address = addresses.get(other - 1);
+            builder = other == id ? builder.self(NodeId.of(other), address) : builder.peer(NodeId.of(other), address);
+        }
+        return builder.start();
+    }
+
+    private static <T> T get(CompletableFuture<T> future) throws Exception {
+        return future.get(30, TimeUnit.SECONDS);
+    }
+
+    private static byte[] command(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void readsAtEveryLevel() throws Exception {
+        RaftNode<String> node = nodes.get(0);
+        ReplicatedMap map = maps.get(0);
+        // [propose
+        CompletableFuture<String> previous = node.propose("greeting=hello".getBytes(StandardCharsets.UTF_8));
+        // propose]
+        assertThat(get(previous)).isEmpty();
+        // [requests
+        CompletableFuture<ResultAt<String>> withPosition = node.proposeForPosition(command("a=1"));
+        List<CompletableFuture<String>> inOrder = node.proposeAll(List.of(command("a=2"), command("a=3")));
+        CompletableFuture<Long> allApplied = node.barrier(Duration.ofSeconds(5));
+        // requests]
+        assertThat(get(withPosition).position().index()).isPositive();
+        assertThat(get(allApplied)).isGreaterThan(get(withPosition).position().index());
+        assertThat(inOrder).map(CompletableFuture::join).containsExactly("1", "2");
+        // [reads
+        CompletableFuture<String> linearizable = node.read(() -> map.get("greeting"));
+        CompletableFuture<String> byLease = node.read(ReadLevel.LEASE, () -> map.get("greeting"));
+        CompletableFuture<String> boundedStale =
+                node.read(ReadLevel.boundedStale(Duration.ofMillis(200)), () -> map.get("greeting"));
+        CompletableFuture<String> local = node.read(ReadLevel.LOCAL, () -> map.get("greeting"));
+        // reads]
+        assertThat(get(linearizable)).isEqualTo("hello");
+        assertThat(get(byLease)).isEqualTo("hello");
+        assertThat(get(boundedStale)).isEqualTo("hello");
+        assertThat(get(local)).isEqualTo("hello");
+    }
+
+    @Test
+    void aNewNodeGetsTheSnapshotAndReplacesAnother() throws Exception {
+        RaftNode<String> node = nodes.get(0);
+        for (int i = 0; i < 200; i++) {
+            assertThat(get(node.propose(command("name" + i + "=text")))).isEmpty();
+        }
+        for (RaftNode<String> each : nodes) {
+            assertThat(get(each.readBarrier())).isPositive();
+            // [snapshot
+            CompletableFuture<SnapshotMeta> taken = each.takeSnapshot();
+            // snapshot]
+            assertThat(get(taken).index()).isPositive();
+        }
+        ReplicatedMap fourthMap = new ReplicatedMap();
+        maps.add(fourthMap);
+        String address = addresses.get(3);
+        Path data = folder.resolve("node4");
+        // [join
+        RaftNode<String> fourth = Jangada.builder(fourthMap)
+                .self(NodeId.of(4), address)
+                .directory(data)
+                .join()
+                .start();
+        MembershipChange replace =
+                MembershipChange.of(new MembershipStep.Replace(NodeId.of(4), MemberInfo.at(address), NodeId.of(3)));
+        CompletableFuture<MembershipAt> replaced = node.changeMembership(replace, Duration.ofMinutes(1));
+        // join]
+        nodes.add(fourth);
+        MembershipAt after = get(replaced);
+        assertThat(after.membership().voters()).containsExactly(NodeId.of(1), NodeId.of(2), NodeId.of(4));
+        assertThat(get(fourth.read(() -> fourthMap.get("name199")))).isEqualTo("text");
+        // The node started from a snapshot: it has no copy of the first entries.
+        assertThat(fourth.status().raft().firstIndex()).isGreaterThan(1);
+        nodes.get(2).close();
+        assertThat(get(fourth.propose(command("name0=other")))).isEqualTo("text");
+        fourth.close();
+        maps.set(3, new ReplicatedMap());
+        ReplicatedMap again = maps.get(3);
+        // join() has no effect now: the folder names the group.
+        RaftNode<String> restarted = Jangada.builder(again)
+                .self(NodeId.of(4), address)
+                .directory(data)
+                .join()
+                .start();
+        nodes.set(3, restarted);
+        assertThat(get(restarted.read(() -> again.get("name0")))).isEqualTo("other");
+    }
+
+    @Test
+    void leadershipIsTransferred() throws Exception {
+        assertThat(get(nodes.get(0).propose(command("a=b")))).isEmpty();
+        RaftNode<String> leader = nodes.stream()
+                .filter(node -> node.status().raft().leads())
+                .findFirst()
+                .orElseThrow();
+        // [transfer
+        CompletableFuture<NodeId> next = leader.transferLeadership(NodeId.NONE, Duration.ofSeconds(2));
+        // transfer]
+        assertThat(get(next)).isNotEqualTo(leader.status().raft().self());
+    }
+
+    @Test
+    void aNodeRestartsFromItsSnapshot() throws Exception {
+        assertThat(get(nodes.get(0).propose(command("a=1")))).isEmpty();
+        assertThat(get(nodes.get(0).takeSnapshot()).index()).isPositive();
+        assertThat(get(nodes.get(1).propose(command("a=2")))).isEqualTo("1");
+        nodes.get(0).close();
+        maps.set(0, new ReplicatedMap());
+        nodes.set(0, startOne(1));
+        assertThat(get(nodes.get(0).read(() -> maps.get(0).get("a")))).isEqualTo("2");
+    }
+
+    @Test
+    void thePageShowsThisCode() throws IOException {
+        PageCode.requireShown(
+                "EmbeddingPageTest", 6, "starting-a-node.md", "reads.md", "snapshots-and-backups.md", "membership.md");
+    }
+}

@@ -1,0 +1,68 @@
+package io.jangada.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.Jangada;
+import io.jangada.core.config.Timing;
+import io.jangada.node.SnapshotPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+class JangadaPropertiesTest {
+
+    private static JangadaProperties bind(String name, String value) {
+        Map<String, String> all =
+                new HashMap<>(Map.of("jangada.id", "1", "jangada.members.1", "127.0.0.1:0", "jangada.directory", "d"));
+        all.put("jangada." + name, value);
+        return new Binder(new MapConfigurationPropertySource(all)).bindOrCreate("jangada", JangadaProperties.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "id, '', id, It is missing",
+        "id, 2, members.2, It is missing",
+        "members.2, localhost, members.2, host:port",
+        "members.0, 127.0.0.1:1, members.0, reserved",
+        "directory, '', directory, It is missing",
+        "listen, 7000, listen, host:port",
+        "request-timeout, 0, request-timeout, positive",
+        "timing.election-timeout, 60ms, timing, too short",
+        "snapshots.every-entries, 0, snapshots, at least 1",
+        "tls.certificate, n1.crt, tls.key, all three files"
+    })
+    void anErrorNamesThePropertyAndTheRemedy(String name, String value, String reported, String remedy) {
+        BuilderSettings settings = new BuilderSettings(bind(name, value), Jangada.builder(new StarterTest.Counter()));
+        assertThatThrownBy(settings::apply).hasMessageContainingAll("jangada." + reported + " ", remedy);
+    }
+
+    @Test
+    void theDefaultsAreThoseOfTheLibrary() {
+        JangadaProperties properties = bind("id", "1");
+        assertThat(BuilderSettings.timing(properties.timing())).isEqualTo(Timing.DEFAULT);
+        assertThat(BuilderSettings.policy(properties.snapshots())).isEqualTo(SnapshotPolicy.DEFAULT);
+    }
+
+    @Test
+    void eachPropertyHasADescriptionForIdesAndIsOnThePage() throws IOException {
+        String metadata = Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
+        String page = Files.readString(Path.of("../../docs/library/spring-boot.md"));
+        Pattern property = Pattern.compile("\"name\": \"jangada\\.([^\"]+)\"[^}]+");
+        assertThat(property.matcher(metadata.substring(metadata.indexOf("\"properties\"")))
+                        .results())
+                .hasSizeGreaterThan(15)
+                .allSatisfy(found -> {
+                    assertThat(found.group()).contains("\"description\"");
+                    assertThat(page).contains("`" + found.group(1) + "`");
+                });
+    }
+}

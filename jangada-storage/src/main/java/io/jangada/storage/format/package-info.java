@@ -1,5 +1,0 @@
-/** The encoding of the identity file, of segments and of records, as described in {@code docs/log-format.md}. */
-@NullMarked
-package io.jangada.storage.format;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Snapshot files and the state files that snapshots share, as described in {@code docs/snapshots.md}. */
-@NullMarked
-package io.jangada.storage.snapshot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Encodes and decodes the peer protocol, as {@code docs/wire-format.md} describes it: handshakes and frames in byte
- * buffers, without sockets.
- */
-@NullMarked
-package io.jangada.transport.wire;
-
-import org.jspecify.annotations.NullMarked;

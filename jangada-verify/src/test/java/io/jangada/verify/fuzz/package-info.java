@@ -1,5 +1,0 @@
-/** Fuzz tests of the parsers, with Jazzer. {@code docs/fuzzing.md} describes how to run them. */
-@NullMarked
-package io.jangada.verify.fuzz;
-
-import org.jspecify.annotations.NullMarked;

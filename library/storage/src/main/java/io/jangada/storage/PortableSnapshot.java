@@ -1,0 +1,237 @@
+package io.jangada.storage;
+
+import static io.jangada.storage.snapshot.ExportedContent.damaged;
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.spi.Backup;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.message.SnapshotOutcome;
+import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipCodec;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.storage.format.Checksum;
+import io.jangada.storage.snapshot.ExportedContent;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot as one stream that does not depend on the folder and the group from which it comes.
+ * {@code docs/internals/formats/snapshot.md} describes the format.
+ *
+ * <p>{@link #export} writes the stream, {@link #open} reads it, and {@link #storeIn} copies its content to the
+ * snapshots of a node. Neither needs memory for more than one piece.
+ */
+public final class PortableSnapshot {
+    private static final long MAGIC = 0x4a414e4741455850L; // "JANGAEXP"
+    private static final int VERSION = 1;
+    private static final int FIXED_BYTES = 64;
+    private static final int CHECKSUM_BYTES = 4;
+    private static final int MAX_HEADER_BYTES = 1 << 20;
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private final SnapshotMeta meta;
+    private final InputStream content;
+    private boolean stored;
+
+    private PortableSnapshot(SnapshotMeta meta, InputStream content) {
+        this.meta = meta;
+        this.content = content;
+    }
+
+    /**
+     * Returns a stream with this snapshot. It reads the snapshot piece by piece, and fails if the store deletes the
+     * snapshot meanwhile.
+     */
+    public static InputStream export(SnapshotStore store, SnapshotMeta snapshot) {
+        requireNonNull(store, "store");
+        return new Exported(store, snapshot, header(requireNonNull(snapshot, "snapshot")));
+    }
+
+    private static byte[] header(SnapshotMeta snapshot) {
+        byte[] members = MembershipCodec.encode(snapshot.membership().membership());
+        int length = FIXED_BYTES + members.length + CHECKSUM_BYTES;
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        bytes.putLong(MAGIC).putInt(VERSION).putInt(length);
+        bytes.putLong(snapshot.index()).putLong(snapshot.term());
+        bytes.putLong(snapshot.membership().index());
+        bytes.putLong(snapshot.sizeBytes()).putLong(snapshot.fingerprint());
+        bytes.putInt(snapshot.manifestBytes()).putInt(members.length).put(members);
+        bytes.putInt(Checksum.of(bytes, 0, length - CHECKSUM_BYTES));
+        return bytes.array();
+    }
+
+    /**
+     * Reads the start of a stream that {@link #export} has written. The caller closes the stream.
+     *
+     * @throws IOException if it is not such a stream, or if its start is damaged
+     */
+    public static PortableSnapshot open(InputStream in) throws IOException {
+        byte[] start = in.readNBytes(16);
+        ByteBuffer fixed = ByteBuffer.wrap(start);
+        if (start.length < 16 || fixed.getLong(0) != MAGIC) {
+            throw new IOException("Cannot read the snapshot: the stream does not start like an exported snapshot. Use"
+                    + " one that RaftNode.exportSnapshot has written");
+        }
+        int version = fixed.getInt(8);
+        int length = fixed.getInt(12);
+        if (version != VERSION) {
+            throw new IOException("Cannot read the snapshot: it has format version " + version
+                    + ", and this release reads only version " + VERSION + ". Use a newer release");
+        }
+        if (length < FIXED_BYTES + CHECKSUM_BYTES || length > MAX_HEADER_BYTES) {
+            throw damaged("its header has a length of " + length);
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(length).put(start);
+        int read = in.readNBytes(bytes.array(), start.length, length - start.length);
+        if (read < length - start.length
+                || bytes.getInt(length - CHECKSUM_BYTES) != Checksum.of(bytes, 0, length - CHECKSUM_BYTES)) {
+            throw damaged("the checksum of its header is wrong");
+        }
+        byte[] members = new byte[length - FIXED_BYTES - CHECKSUM_BYTES];
+        bytes.get(FIXED_BYTES, members);
+        try {
+            MembershipAt membership = new MembershipAt(bytes.getLong(32), MembershipCodec.decode(members));
+            return new PortableSnapshot(
+                    new SnapshotMeta(
+                            bytes.getLong(16),
+                            bytes.getLong(24),
+                            membership,
+                            bytes.getLong(40),
+                            bytes.getLong(48),
+                            bytes.getInt(56)),
+                    in);
+        } catch (IllegalArgumentException e) {
+            IOException damage = damaged("its header is invalid (" + e.getMessage() + ")");
+            damage.initCause(e);
+            throw damage;
+        }
+    }
+
+    /**
+     * Returns the state in a stream that {@link #export} has written, for a restore. Reads nothing before the first
+     * piece is requested. The caller closes the stream.
+     */
+    public static Backup asBackup(InputStream exported) {
+        requireNonNull(exported, "exported");
+        return new Backup() {
+            private @Nullable Backup content;
+
+            @Override
+            public @Nullable Piece next(int maxBytes) throws IOException {
+                if (content == null) {
+                    content = new ExportedContent(open(exported).meta(), exported);
+                }
+                return content.next(maxBytes);
+            }
+        };
+    }
+
+    /** Returns the index, term and membership at which the snapshot was taken, and the size of its content. */
+    public SnapshotMeta meta() {
+        return meta;
+    }
+
+    /**
+     * Copies the content to a store, as the snapshot of another position and membership. Can be called once.
+     *
+     * @return the stored snapshot, which is durable and verified
+     * @throws IOException if the content is damaged or the disk fails. The store then has no new snapshot
+     */
+    public SnapshotMeta storeIn(SnapshotStore store, long index, long term, MembershipAt membership)
+            throws IOException {
+        if (stored) {
+            throw new IllegalStateException(
+                    "The content of this snapshot has already been read. Open the stream again");
+        }
+        stored = true;
+        SnapshotMeta target =
+                new SnapshotMeta(index, term, membership, meta.sizeBytes(), meta.fingerprint(), meta.manifestBytes());
+        long at = 0;
+        SnapshotStore.Staged staged = store.stage(piece(target, 0, new byte[0]));
+        while (staged.outcome() == SnapshotOutcome.WANTS_MORE) {
+            // The store skips files that it already has.
+            skip(staged.nextOffset() - at);
+            at = staged.nextOffset();
+            byte[] next = content.readNBytes((int) Math.min(PIECE_BYTES, target.sizeBytes() - at));
+            if (next.length == 0) {
+                throw damaged("it ends after " + at + " of " + target.sizeBytes() + " bytes");
+            }
+            staged = store.stage(piece(target, at, next));
+            at += next.length;
+        }
+        if (staged.outcome() != SnapshotOutcome.INSTALLED) {
+            throw damaged("its content does not match its checksums");
+        }
+        return target;
+    }
+
+    private void skip(long bytes) throws IOException {
+        try {
+            content.skipNBytes(bytes);
+        } catch (EOFException e) {
+            throw new IOException("Cannot read the snapshot: it is truncated. Use another copy", e);
+        }
+    }
+
+    private static SnapshotRequest piece(SnapshotMeta snapshot, long offset, byte[] bytes) {
+        return new SnapshotRequest(NodeId.NONE, NodeId.NONE, snapshot.term(), snapshot, offset, bytes);
+    }
+
+    /** Reads the header and then the content from the store. */
+    private static final class Exported extends InputStream {
+        private final SnapshotStore store;
+        private final SnapshotMeta snapshot;
+        private byte[] piece;
+        private int at;
+        /** The offset in the content after the current piece. */
+        private long nextOffset;
+
+        Exported(SnapshotStore store, SnapshotMeta snapshot, byte[] header) {
+            this.store = store;
+            this.snapshot = snapshot;
+            this.piece = header;
+        }
+
+        /** Returns false at the end of the content. */
+        private boolean fill() throws IOException {
+            if (at < piece.length) {
+                return true;
+            }
+            if (nextOffset == snapshot.sizeBytes()) {
+                return false;
+            }
+            piece = store.read(snapshot, nextOffset, PIECE_BYTES);
+            at = 0;
+            nextOffset += piece.length;
+            if (piece.length == 0) {
+                throw new IOException("Cannot export the snapshot of index " + snapshot.index()
+                        + ": the node has deleted it. Take a new one");
+            }
+            return true;
+        }
+
+        @Override
+        public int read() throws IOException {
+            return fill() ? piece[at++] & 0xff : -1;
+        }
+
+        @Override
+        public int read(byte[] target, int from, int length) throws IOException {
+            if (length == 0) {
+                return 0;
+            }
+            if (!fill()) {
+                return -1;
+            }
+            int count = Math.min(length, piece.length - at);
+            System.arraycopy(piece, at, target, from, count);
+            at += count;
+            return count;
+        }
+    }
+}

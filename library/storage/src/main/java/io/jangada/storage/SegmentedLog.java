@@ -1,0 +1,225 @@
+package io.jangada.storage;
+
+import io.jangada.api.StorageSpace;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogState;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.log.LogFailure;
+import io.jangada.storage.log.LogFolder;
+import io.jangada.storage.log.LogReader;
+import io.jangada.storage.log.LogWriter;
+import io.jangada.storage.log.SpaceMonitor;
+import io.jangada.storage.recovery.RecoveredLog;
+import io.jangada.storage.recovery.Recovery;
+import io.jangada.storage.segment.SegmentAllocator;
+import io.jangada.storage.segment.SegmentRemover;
+import io.jangada.storage.segment.SpareSegments;
+import io.jangada.storage.snapshot.SnapshotDisk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A write-ahead log in a folder of segment files. {@code docs/internals/formats/log.md} describes the format.
+ *
+ * <p>Entries are readable after {@link #write} and durable after {@link #sync}. If either of them fails, all later
+ * calls fail with the same cause until the log is opened again.
+ */
+public final class SegmentedLog implements Storage {
+    private final LogFailure failure;
+    private final Closeable lock;
+    private final Disk disk;
+    private final FolderIdentity folder;
+    private final LogState recovered;
+    private final long recoveredCommitIndex;
+    private final LogWriter writer;
+    private final LogReader reader;
+    private final SpaceMonitor space;
+    private volatile boolean closed;
+
+    private SegmentedLog(
+            Disk disk,
+            Closeable lock,
+            FolderIdentity folder,
+            RecoveredLog recovered,
+            LogWriter writer,
+            SpaceMonitor space) {
+        this.failure = new LogFailure(disk.location());
+        this.lock = lock;
+        this.disk = disk;
+        this.folder = folder;
+        this.recovered = recovered.state();
+        this.recoveredCommitIndex = recovered.checkpoint().commitIndex();
+        this.writer = writer;
+        this.reader = new LogReader(disk, folder, recovered.index());
+        this.space = space;
+    }
+
+    /**
+     * Opens the log in this folder of the file system as {@link #open(Disk, LogIdentity, LogOptions)} does. Creates the
+     * folder if it does not exist.
+     */
+    public static SegmentedLog open(Path folder, LogIdentity identity, LogOptions options) throws IOException {
+        return open(RealDisk.open(folder), identity, options);
+    }
+
+    /**
+     * Opens the log in this folder, or creates one if the folder is empty.
+     *
+     * <p>An interrupted write or damage does not prevent this if an intact header shows what is missing.
+     * {@link #recovered} then returns the remaining log, and all of it is durable.
+     *
+     * @throws StorageRefusedException if the folder belongs to another node or cluster, was written by another version,
+     *     contains other files, or is in use
+     * @throws CorruptLogException if data is lost, and nothing shows what it was
+     * @throws IOException if the disk fails
+     */
+    public static SegmentedLog open(Disk disk, LogIdentity identity, LogOptions options) throws IOException {
+        try {
+            Closeable lock = LogFolder.lock(disk);
+            try {
+                return open(disk, lock, identity, options);
+            } catch (IOException | RuntimeException | Error e) {
+                lock.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw ExportedExceptions.of(e);
+        }
+    }
+
+    private static SegmentedLog open(Disk disk, Closeable lock, LogIdentity identity, LogOptions options)
+            throws IOException {
+        int segmentBytes = options.segmentBytes();
+        SpareSegments spares = new SpareSegments(disk, segmentBytes, options.spareSegments());
+        SegmentAllocator allocator = new SegmentAllocator(
+                disk, segmentBytes, SpaceMonitor.withMargin(options.reserveBytes()), spares, options.preparer());
+        FolderIdentity folder = LogFolder.open(disk, identity.toOwner(), options.folderIds(), allocator);
+        LogFolder.makePrivate(disk);
+        spares.load();
+        RecoveredLog recovered = new Recovery(disk, folder, allocator).run();
+        SegmentRemover remover = new SegmentRemover(disk, options.preparer(), spares, recovered.otherSegments());
+        LogWriter writer = new LogWriter(disk, folder, recovered, allocator, remover, options.writeBufferBytes());
+        SpaceMonitor space = new SpaceMonitor(disk, segmentBytes, options.reserveBytes(), spares);
+        return new SegmentedLog(disk, lock, folder, recovered, writer, space);
+    }
+
+    @Override
+    public LogState recovered() {
+        return recovered;
+    }
+
+    /**
+     * Returns the incarnation: the random number of this folder, never 0. If a node returns with another incarnation,
+     * it has lost its votes and acknowledged entries.
+     */
+    @Override
+    public long incarnation() {
+        return folder.incarnation();
+    }
+
+    /** Returns the disk on which the snapshots of this log are stored. */
+    Disk diskForSnapshots() {
+        return new SnapshotDisk(disk, space.reservedForLog(), failure);
+    }
+
+    FolderIdentity folder() {
+        return folder;
+    }
+
+    SpaceMonitor spaceMonitor() {
+        return space;
+    }
+
+    @Override
+    public StorageSpace space() {
+        return space.check();
+    }
+
+    @Override
+    public void write(WriteBatch batch) throws IOException {
+        checkOpen();
+        try {
+            writer.append(batch);
+        } catch (IOException | RuntimeException | Error e) {
+            failure.set(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean writeCheckpoint(long commitIndex) throws IOException {
+        checkOpen();
+        try {
+            return writer.appendCheckpoint(commitIndex);
+        } catch (IOException | RuntimeException | Error e) {
+            failure.set(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public long recoveredCommitIndex() {
+        return recoveredCommitIndex;
+    }
+
+    @Override
+    public void sync() throws IOException {
+        checkOpen();
+        try {
+            writer.sync();
+            reader.closeBefore(writer.firstSegment());
+        } catch (IOException | RuntimeException | Error e) {
+            failure.set(e);
+            throw e;
+        }
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @throws CorruptLogException if a record is damaged
+     */
+    @Override
+    public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
+        checkOpen();
+        try {
+            return reader.read(fromIndex, toIndex, maxBytes);
+        } catch (IOException e) {
+            throw ExportedExceptions.of(e);
+        }
+    }
+
+    private void checkOpen() throws IOException {
+        if (closed) {
+            throw new IOException("the log in " + disk.location() + " is closed");
+        }
+        failure.check();
+    }
+
+    /**
+     * Closes the files and releases the lock. Discards entries that are not synced. The journal thread must have
+     * stopped.
+     */
+    @Override
+    public void close() throws IOException {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        try {
+            try {
+                writer.close();
+            } finally {
+                reader.close();
+            }
+        } finally {
+            lock.close();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.jangada.kv.encoding;
+
+import io.jangada.kv.auth.AuthState.Settings;
+import io.jangada.kv.auth.Role;
+import io.jangada.kv.auth.User;
+import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.Permission;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The encoding of users, roles and settings in the records of a store. docs/internals/store.md describes every byte. */
+public final class AuthRecords {
+    private static final int ENABLED = 1;
+
+    private AuthRecords() {}
+
+    private static int codeOf(Permission.Type type) {
+        return switch (type) {
+            case READ -> 0;
+            case WRITE -> 1;
+            case READWRITE -> 2;
+        };
+    }
+
+    /** Reads a permission that {@link #write} has written. */
+    public static Permission readPermission(CommandReader in) {
+        Permission.Type type =
+                switch (in.octet()) {
+                    case 0 -> Permission.Type.READ;
+                    case 1 -> Permission.Type.WRITE;
+                    case 2 -> Permission.Type.READWRITE;
+                    default -> throw in.wrong("unknown type of a permission");
+                };
+        return new Permission(type, in.bytes(), in.bytes());
+    }
+
+    /** Writes a permission. */
+    public static void write(CommandWriter out, Permission permission) {
+        out.octet(codeOf(permission.type()));
+        out.bytes(permission.key());
+        out.bytes(permission.rangeEnd());
+    }
+
+    /** Encodes the settings without the key for tokens, which has a record of its own. */
+    public static byte[] encode(Settings settings) {
+        CommandWriter out = new CommandWriter();
+        out.octet(settings.enabled() ? ENABLED : 0);
+        out.number(settings.revision());
+        return out.finish();
+    }
+
+    /** Decodes settings. */
+    public static Settings settings(byte[] record, Bytes tokenKey) {
+        CommandReader in = new CommandReader(record);
+        return new Settings(in.flags(ENABLED) != 0, in.number(), tokenKey);
+    }
+
+    /** Encodes a user without the name, which is part of the record's key. */
+    public static byte[] encode(User user) {
+        CommandWriter out = new CommandWriter();
+        out.bytes(Bytes.of(user.passwordHash()));
+        out.number(user.since());
+        out.number(user.roles().size());
+        user.roles().forEach(role -> out.bytes(Bytes.of(role)));
+        return out.finish();
+    }
+
+    /** Decodes a user. */
+    public static User user(String name, byte[] record) {
+        CommandReader in = new CommandReader(record);
+        String passwordHash = in.bytes().toString();
+        long since = in.number();
+        int count = in.count();
+        List<String> roles = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            roles.add(in.bytes().toString());
+        }
+        return new User(name, passwordHash, since, roles);
+    }
+
+    /** Encodes the permissions of a role. */
+    public static byte[] encode(Role role) {
+        CommandWriter out = new CommandWriter();
+        out.number(role.permissions().size());
+        role.permissions().forEach(permission -> write(out, permission));
+        return out.finish();
+    }
+
+    /** Decodes a role. */
+    public static Role role(String name, byte[] record) {
+        CommandReader in = new CommandReader(record);
+        int count = in.count();
+        List<Permission> permissions = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            permissions.add(readPermission(in));
+        }
+        return new Role(name, permissions);
+    }
+
+    /** Encodes the end of a token's validity. */
+    public static byte[] encode(long expiresAt) {
+        CommandWriter out = new CommandWriter();
+        out.number(expiresAt);
+        return out.finish();
+    }
+
+    /** Decodes the end of a token's validity. */
+    public static long expiry(byte[] record) {
+        return new CommandReader(record).number();
+    }
+}

@@ -1,0 +1,176 @@
+package io.jangada.kv.engine;
+
+import io.jangada.api.internal.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * An open database of RocksDB, whose errors name the folder and the remedy.
+ *
+ * <p>RocksDB's write-ahead log is disabled, because the Raft log has all commands. All data is in one column family, so
+ * each batch is in one memory table, and memory tables are flushed in the order in which they were filled. After a
+ * crash, the database therefore has the state after some batch (docs/internals/store.md).
+ */
+final class RocksDatabase implements AutoCloseable {
+    private final StoreFolder home;
+    private final long number;
+    private final Path folder;
+    private final RocksTuning tuning;
+    private final RocksDB db;
+    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+
+    private RocksDatabase(StoreFolder home, long number, RocksTuning tuning, RocksDB db) {
+        this.home = home;
+        this.number = number;
+        this.folder = home.database(number);
+        this.tuning = tuning;
+        this.db = db;
+    }
+
+    static RocksDatabase open(StoreFolder home, long number) throws IOException {
+        Path folder = home.database(number);
+        PrivateFiles.createFolders(folder);
+        RocksTuning tuning = new RocksTuning();
+        try {
+            RocksDB db = RocksDB.open(tuning.options(), folder.toString());
+            home.restrictFiles(number);
+            return new RocksDatabase(home, number, tuning, db);
+        } catch (RocksDBException e) {
+            tuning.close();
+            throw isDamage(e)
+                    ? new DamagedStoreException(damaged(folder, String.valueOf(e.getMessage())), e)
+                    : new IOException(explain(folder, e), e);
+        }
+    }
+
+    static boolean isDamage(RocksDBException e) {
+        Status status = e.getStatus();
+        return status != null && status.getCode() == Status.Code.Corruption;
+    }
+
+    private static String explain(Path folder, RocksDBException e) {
+        String text = String.valueOf(e.getMessage());
+        Status status = e.getStatus();
+        Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
+        if (text.contains(folder.resolve("LOCK").toString())) {
+            return "the key-value store in " + folder
+                    + " is in use by another process or by this one. Stop that node, or choose another folder (" + text
+                    + ")";
+        }
+        if (code == Status.Code.InvalidArgument || code == Status.Code.NotSupported) {
+            return "this version cannot read the database in the folder " + folder
+                    + ". Another program or a newer version may have written it. Choose another folder (" + text + ")";
+        }
+        return "cannot open the key-value store in " + folder + ": " + text;
+    }
+
+    static String damaged(Path folder, String text) {
+        return "the key-value store in " + folder + " is damaged (" + text + ")";
+    }
+
+    /** Returns an exception for a failed operation. If the data is damaged, also records that for the next start. */
+    EngineException failed(String what, RocksDBException e) {
+        String text = String.valueOf(e.getMessage());
+        if (!isDamage(e)) {
+            return new EngineException("cannot " + what + " the key-value store in " + folder + ": " + text, e);
+        }
+        try {
+            home.markDamaged(number, text);
+        } catch (IOException unmarked) {
+            e.addSuppressed(unmarked);
+        }
+        return EngineException.ofDamage(
+                damaged(folder, text),
+                ". Restart this node: it then rebuilds its state from its own snapshot and log, or gets it from another"
+                        + " member",
+                e);
+    }
+
+    RocksDB db() {
+        return db;
+    }
+
+    Snapshot snapshot() {
+        return new RocksSnapshot(this, db);
+    }
+
+    /** Adds the batch to the memory table. */
+    void write(Batch batch) {
+        try (WriteBatch changes = new WriteBatch()) {
+            for (int i = 0; i < batch.size(); i++) {
+                byte[] value = batch.valueAt(i);
+                if (value == null) {
+                    changes.delete(batch.keyAt(i));
+                } else {
+                    changes.put(batch.keyAt(i), value);
+                }
+            }
+            db.write(unlogged, changes);
+        } catch (RocksDBException e) {
+            throw failed("write to", e);
+        }
+    }
+
+    /** Makes the memory table durable. Waits first if RocksDB lags behind with merging its tables. */
+    void flush() {
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+            db.flush(options);
+        } catch (RocksDBException e) {
+            throw failed("flush", e);
+        }
+    }
+
+    /** Adds the changes atomically and durably, after all earlier ones. */
+    void add(WriteBuffer buffer) {
+        flush();
+        try {
+            RocksTables.add(buffer, db, tuning.options(), folder);
+        } catch (RocksDBException e) {
+            throw failed("write to", e);
+        } catch (IOException e) {
+            throw new EngineException("cannot write to the key-value store in " + folder + ": " + e, e);
+        }
+    }
+
+    long sizeOf(byte[] from, byte[] to) {
+        try (Slice first = new Slice(from);
+                Slice last = new Slice(to)) {
+            return db.getApproximateSizes(
+                            List.of(new Range(first, last)),
+                            SizeApproximationFlag.INCLUDE_FILES,
+                            SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+        }
+    }
+
+    long property(String name) {
+        try {
+            return db.getLongProperty(name);
+        } catch (RocksDBException e) {
+            throw failed("read the property " + name + " of", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            db.closeE();
+        } catch (RocksDBException e) {
+            throw failed("close", e);
+        } finally {
+            db.close();
+            unlogged.close();
+            tuning.close();
+            home.restrictFiles(number);
+        }
+    }
+}

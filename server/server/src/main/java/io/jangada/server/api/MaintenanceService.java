@@ -1,0 +1,214 @@
+package io.jangada.server.api;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.core.model.NodeId;
+import io.jangada.etcd.rpc.AlarmRequest;
+import io.jangada.etcd.rpc.AlarmResponse;
+import io.jangada.etcd.rpc.DefragmentRequest;
+import io.jangada.etcd.rpc.DefragmentResponse;
+import io.jangada.etcd.rpc.DowngradeInfo;
+import io.jangada.etcd.rpc.DowngradeRequest;
+import io.jangada.etcd.rpc.DowngradeResponse;
+import io.jangada.etcd.rpc.HashKVRequest;
+import io.jangada.etcd.rpc.HashKVResponse;
+import io.jangada.etcd.rpc.HashRequest;
+import io.jangada.etcd.rpc.HashResponse;
+import io.jangada.etcd.rpc.MaintenanceGrpc;
+import io.jangada.etcd.rpc.MoveLeaderRequest;
+import io.jangada.etcd.rpc.MoveLeaderResponse;
+import io.jangada.etcd.rpc.SnapshotRequest;
+import io.jangada.etcd.rpc.SnapshotResponse;
+import io.jangada.etcd.rpc.StatusRequest;
+import io.jangada.etcd.rpc.StatusResponse;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.StoreHashes;
+import io.jangada.server.alarm.ActiveAlarms;
+import io.jangada.server.error.ServerError;
+import io.jangada.server.error.ServerException;
+import io.jangada.server.gateway.MembershipGateway;
+import io.jangada.server.member.ClusterView;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+
+/** The Maintenance service: status, alarms, hashes, defragmentation, leadership transfer and backups. */
+final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
+    /** A version as etcd accepts it: with or without the patch version. */
+    private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+([-+][0-9A-Za-z.+-]+)?)?");
+
+    private final RaftNode<?> node;
+    private final KeyValueStore store;
+    private final Headers headers;
+    private final CallLimits limits;
+    private final ClusterView clusterView;
+    private final MembershipGateway membership;
+    private final Backups backups;
+    private final Executor wholeStoreReads;
+    private final ActiveAlarms alarms;
+    private final AlarmCalls alarmCalls;
+    private final long quotaBytes;
+
+    MaintenanceService(Backend backend, Headers headers, Commands commands, CallLimits limits) {
+        this.node = backend.node();
+        this.store = backend.store();
+        this.headers = headers;
+        this.limits = limits;
+        this.clusterView = backend.clusterView();
+        this.membership = backend.membership();
+        this.backups = new Backups(backend.store(), backend.clusterView(), headers);
+        this.wholeStoreReads = backend.readPool().wholeStore();
+        this.alarms = backend.alarms();
+        this.alarmCalls = new AlarmCalls(store, alarms, commands, backend.access());
+        this.quotaBytes = backend.limits().quotaBytes();
+    }
+
+    @Override
+    public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> observer) {
+        UnaryCall<MoveLeaderResponse> call = UnaryCall.begin("move leader", observer, limits);
+        call.step(() -> {
+            if (!node.status().raft().leads()) {
+                throw new ServerException(ServerError.NOT_LEADER);
+            }
+            NodeId target = new NodeId(request.getTargetID());
+            if (target.isNone() || !clusterView.currentMembership().voters().contains(target)) {
+                throw new ServerException(ServerError.BAD_TRANSFEREE);
+            }
+            if (target.equals(clusterView.self())) {
+                call.reply(this::moved);
+                return;
+            }
+            call.replyAfter(membership.transfer(target, call.deadlineNanos(), call.eventLoop()), leader -> moved());
+        });
+    }
+
+    private MoveLeaderResponse moved() {
+        return MoveLeaderResponse.newBuilder().setHeader(headers.at(0)).build();
+    }
+
+    @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+        UnaryCall<StatusResponse> call = UnaryCall.begin("status", observer, limits);
+        call.reply(this::status);
+    }
+
+    /** Rewrites the store of this member without deleted data. Unlike in etcd, reads and writes continue meanwhile. */
+    @Override
+    public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
+        UnaryCall<DefragmentResponse> call = UnaryCall.begin("defragment", observer, limits);
+        call.step(() -> call.replyAfter(store.reclaimSpace(), done -> {
+            if (!done) {
+                throw new ServerException(ServerError.CANNOT_DEFRAGMENT);
+            }
+            return DefragmentResponse.newBuilder().setHeader(headers.at(0)).build();
+        }));
+    }
+
+    @Override
+    public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
+        UnaryCall<AlarmResponse> call = UnaryCall.begin("alarm", observer, limits);
+        call.step(() -> call.replyAfter(alarmCalls.execute(request, call), members -> AlarmResponse.newBuilder()
+                .setHeader(headers.at(0))
+                .addAllAlarms(members)
+                .build()));
+    }
+
+    /**
+     * Sends a backup in Jangada's own format (docs/internals/formats/snapshot.md), inside the frame that etcd's clients check. Clients
+     * of etcd can therefore save it, and Jangada's command line can restore it.
+     */
+    @Override
+    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
+        backups.begin((ServerCallStreamObserver<SnapshotResponse>) observer);
+    }
+
+    /**
+     * Rejects every target version: this server has no older storage version that it could write. So no downgrade is
+     * ever in progress.
+     */
+    @Override
+    public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> observer) {
+        UnaryCall<DowngradeResponse> call = UnaryCall.begin("downgrade", observer, limits);
+        call.step(() -> {
+            ServerError error =
+                    switch (request.getAction()) {
+                        case VALIDATE, ENABLE ->
+                            VERSION.matcher(request.getVersion()).matches()
+                                    ? ServerError.NO_DOWNGRADE_TARGET
+                                    : ServerError.BAD_DOWNGRADE_VERSION;
+                        case CANCEL -> ServerError.NO_DOWNGRADE;
+                        case UNRECOGNIZED ->
+                            throw new UnknownEnumValueException("downgrade action", request.getActionValue());
+                    };
+            throw new ServerException(error);
+        });
+    }
+
+    /** Returns a hash of the whole store of this member. */
+    @Override
+    public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
+        UnaryCall<HashResponse> call = UnaryCall.begin("hash", observer, limits);
+        readWholeStore(call, progress -> {
+            StoreHashes.OfState hash = store.hashes().ofState(progress);
+            return HashResponse.newBuilder()
+                    .setHeader(headers.at(hash.revision()))
+                    .setHash(Long.hashCode(hash.hash()))
+                    .build();
+        });
+    }
+
+    /**
+     * Returns a hash of the keys at one revision. Members can be compared at the same revision, even if only one of
+     * them has compacted since, which etcd does not support.
+     */
+    @Override
+    public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
+        UnaryCall<HashKVResponse> call = UnaryCall.begin("hash of keys", observer, limits);
+        readWholeStore(call, progress -> {
+            StoreHashes.OfKeys hash = store.hashes().ofKeys(request.getRevision(), progress);
+            return HashKVResponse.newBuilder()
+                    .setHeader(headers.at(hash.currentRevision()))
+                    .setHash(Long.hashCode(hash.hash()))
+                    .setCompactRevision(hash.compactRevision())
+                    .setHashRevision(hash.revision())
+                    .build();
+        });
+    }
+
+    /** Replies with the result of a long read, which ends early if the client has canceled the call. */
+    private <T extends MessageLite> void readWholeStore(UnaryCall<T> call, Function<LongConsumer, T> query) {
+        LongConsumer progress = bytes -> {
+            if (!call.isOpen()) {
+                throw new CancellationException("the client has canceled the call");
+            }
+        };
+        call.step(() -> wholeStoreReads.execute(() -> call.step(() -> {
+            T answer = query.apply(progress);
+            call.reply(() -> answer);
+        })));
+    }
+
+    private StatusResponse status() {
+        NodeStatus status = node.status();
+        return StatusResponse.newBuilder()
+                .setHeader(headers.at(store.revision(), status))
+                .setVersion(ApiVersion.SERVER)
+                .setStorageVersion(ApiVersion.CLUSTER)
+                .setDbSize(store.sizeBytes())
+                .setDbSizeInUse(store.sizeInUseBytes())
+                .setLeader(status.raft().leader().value())
+                .setRaftIndex(status.raft().commitIndex())
+                .setRaftTerm(status.raft().term())
+                .setRaftAppliedIndex(status.appliedIndex())
+                .setIsLearner(clusterView.isLearner())
+                .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+                .setDbSizeQuota(quotaBytes)
+                .addAllErrors(MemberProblems.of(status, alarms.all()))
+                .build();
+    }
+}

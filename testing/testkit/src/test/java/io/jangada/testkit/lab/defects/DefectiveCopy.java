@@ -1,0 +1,163 @@
+package io.jangada.testkit.lab.defects;
+
+import io.jangada.testkit.lab.LabMode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.StandardLocation;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads a copy of our classes in which some source files are changed and compiled again. The copy shares no state with
+ * the original classes.
+ */
+public final class DefectiveCopy extends ClassLoader {
+    private static final String OURS = "io.jangada.";
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path TARGET = Path.of("target", "defects");
+    private static final JavaCompiler COMPILER = compiler();
+    private static final StandardJavaFileManager FILES =
+            COMPILER.getStandardFileManager(null, null, StandardCharsets.UTF_8);
+
+    private final Path classes;
+
+    private DefectiveCopy(Path classes) {
+        super(DefectiveCopy.class.getClassLoader());
+        this.classes = classes;
+    }
+
+    /** Creates a copy with the changes in this resource, whose format {@link Edit#parse} defines. */
+    public static DefectiveCopy of(String name, String resource) {
+        return of(name, Edit.load(resource));
+    }
+
+    /** Creates a copy with these changes, compiled in a folder with this name. */
+    static DefectiveCopy of(String name, List<Edit> edits) {
+        Path sources = TARGET.resolve(name).resolve("sources");
+        Path classes = TARGET.resolve(name).resolve("classes");
+        try {
+            deleteAll(TARGET.resolve(name));
+            Files.createDirectories(classes);
+            compile(name, write(edits, sources), classes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new DefectiveCopy(classes);
+    }
+
+    private static void deleteAll(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            try (Stream<Path> all = Files.walk(folder)) {
+                for (Path each : all.sorted((a, b) -> b.compareTo(a)).toList()) {
+                    Files.delete(each);
+                }
+            }
+        }
+    }
+
+    private static List<Path> write(List<Edit> edits, Path folder) throws IOException {
+        Map<String, String> edited = new LinkedHashMap<>();
+        for (Edit edit : edits) {
+            String present = edited.get(edit.file());
+            edited.put(
+                    edit.file(), edit.applyTo(present == null ? Files.readString(ROOT.resolve(edit.file())) : present));
+        }
+        List<Path> written = new ArrayList<>();
+        for (Map.Entry<String, String> each : edited.entrySet()) {
+            Path file = folder.resolve(each.getKey());
+            Files.createDirectories(file.getParent());
+            written.add(Files.writeString(file, each.getValue()));
+        }
+        return written;
+    }
+
+    /** Compiles one defect at a time, so that all of them share the file manager and its index of the class path. */
+    private static synchronized void compile(String name, List<Path> sources, Path classes) throws IOException {
+        FILES.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(classes));
+        StringWriter errors = new StringWriter();
+        List<String> options = List.of("-proc:none", "-nowarn");
+        if (!COMPILER.getTask(errors, FILES, null, options, null, FILES.getJavaFileObjectsFromPaths(sources))
+                .call()) {
+            throw new IllegalArgumentException("the defect " + name + " does not compile:\n" + errors);
+        }
+    }
+
+    private static JavaCompiler compiler() {
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        if (compiler == null) {
+            throw new IllegalStateException(
+                    "cannot compile the defects: this Java has no compiler; run the tests with a JDK");
+        }
+        return compiler;
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!name.startsWith(OURS)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? define(name) : loaded;
+        }
+    }
+
+    private Class<?> define(String name) throws ClassNotFoundException {
+        String path = name.replace('.', '/') + ".class";
+        try {
+            byte[] bytes = read(path);
+            if (bytes == null) {
+                throw new ClassNotFoundException(name);
+            }
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+
+    private byte @Nullable [] read(String path) throws IOException {
+        Path edited = classes.resolve(path);
+        if (Files.exists(edited)) {
+            return Files.readAllBytes(edited);
+        }
+        try (InputStream original = getParent().getResourceAsStream(path)) {
+            return original == null ? null : original.readAllBytes();
+        }
+    }
+
+    /** Calls a static method of the copy of this class, and returns its result. */
+    public String call(Class<?> type, String method, String argument) {
+        try {
+            Method called = Class.forName(type.getName(), true, this).getDeclaredMethod(method, String.class);
+            called.setAccessible(true);
+            return String.valueOf(called.invoke(null, argument));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot call " + method + " in the copy", e);
+        }
+    }
+
+    /** Runs a scenario in this copy; see {@link ScenarioRunner#run}. */
+    String run(String scenario, LabMode mode, long seed, long limitSeconds) {
+        try {
+            Method run = Class.forName(ScenarioRunner.class.getName(), true, this)
+                    .getDeclaredMethod("run", String.class, String.class, long.class, long.class);
+            run.setAccessible(true);
+            return String.valueOf(run.invoke(null, scenario, mode.name(), seed, limitSeconds));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot run a scenario in the copy", e);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.jangada.verify.library;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.verify.SourceTree;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Checks the links, anchors, line lengths and class names in the pages. */
+final class DocumentationTest {
+    private static final Pattern LINK = Pattern.compile("]\\(([^)#]+)(#[^)]*)?\\)");
+    private static final Pattern ANCHOR = Pattern.compile("]\\(([^)#]*)#([^)]+)\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{Alnum}_ -]");
+    private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```");
+    private static final int MAX_COLUMNS = 120;
+    private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+\\.)*([A-Z][A-Za-z]*[a-z][A-Za-z]*)[.A-Za-z…]*`");
+
+    private static final Pattern DECLARATION = Pattern.compile("\\b(?:class|interface|record|enum) ([A-Z]\\w*)");
+
+    private static final Pattern API_NAME = Pattern.compile("`([A-Z][\\w.]+)`");
+
+    /** Words that look like classes of this project but are not. */
+    private static final Set<String> NOT_CLASSES = Set.of(
+            "Unimplemented",
+            "Manager",
+            "Util",
+            "Helper",
+            "Impl",
+            "System",
+            "Thread",
+            "StringSplitter",
+            "RedundantControlFlow");
+
+    @Test
+    void linkedFilesExist() {
+        List<String> broken = new ArrayList<>();
+        for (Path page : SourceTree.files(".md")) {
+            Matcher link = LINK.matcher(SourceTree.read(page));
+            while (link.find()) {
+                String target = link.group(1);
+                Path folder = page.getParent();
+                if (!target.contains("://") && folder != null && !Files.exists(folder.resolve(target))) {
+                    broken.add(SourceTree.root().relativize(page) + " -> " + target);
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void anchorsLeadToHeadings() {
+        List<String> broken = new ArrayList<>();
+        for (Path page : SourceTree.files(".md")) {
+            Matcher link = ANCHOR.matcher(SourceTree.read(page));
+            while (link.find()) {
+                String path = link.group(1);
+                Path target = path.isEmpty() ? page : page.resolveSibling(path).normalize();
+                if (!path.contains("://") && !anchorsOf(target).contains(link.group(2))) {
+                    broken.add(SourceTree.root().relativize(page) + " -> " + path + "#" + link.group(2));
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    /**
+     * Returns the anchors that GitHub creates for the headings: in lower case, without punctuation, and with hyphens
+     * for spaces.
+     */
+    private static Set<String> anchorsOf(Path page) {
+        return HEADING.matcher(SourceTree.read(page))
+                .results()
+                .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+                .map(heading ->
+                        PUNCTUATION.matcher(heading).replaceAll("").strip().replace(' ', '-'))
+                .collect(Collectors.toSet());
+    }
+
+    /** Tables, links and code blocks may be wider. */
+    @Test
+    void linesOfPagesAreShort() {
+        List<String> tooLong = new ArrayList<>();
+        for (Path page : SourceTree.files(".md")) {
+            String text = CODE_BLOCK.matcher(SourceTree.read(page)).replaceAll("");
+            text.lines()
+                    .filter(line -> line.length() > MAX_COLUMNS && !line.startsWith("|") && !line.contains("]("))
+                    .forEach(line -> tooLong.add(SourceTree.root().relativize(page) + ": " + line));
+        }
+        assertThat(tooLong).isEmpty();
+    }
+
+    @Test
+    void classesNamedInPagesExist() {
+        Set<String> classes = SourceTree.files(".java").stream()
+                .flatMap(file -> DECLARATION.matcher(SourceTree.read(file)).results())
+                .map(declared -> declared.group(1))
+                .collect(Collectors.toSet());
+        List<String> missing = new ArrayList<>();
+        for (String page : List.of(
+                "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/internals/paper-map.md", "docs/internals/decisions/0001-code-rules-that-the-build-enforces-without-exceptions.md")) {
+            Matcher name = CLASS.matcher(SourceTree.read(SourceTree.root().resolve(page)));
+            while (name.find()) {
+                if (!classes.contains(name.group(1)) && !NOT_CLASSES.contains(name.group(1))) {
+                    missing.add(page + ": " + name.group(1));
+                }
+            }
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    /** The pages for users of other libraries name types and members of ours in the column "Jangada". */
+    @Test
+    void theApiHasTheNamesInComparisons() {
+        String api = String.join("\n", PublicApi.ofPublishedModules()).replace('$', '.');
+        List<String> missing = new ArrayList<>();
+        int found = 0;
+        for (String page : List.of("docs/library/coming-from.md", "docs/library/feature-comparison.md")) {
+            int column = 0;
+            for (String line : SourceTree.read(SourceTree.root().resolve(page)).split("\n", -1)) {
+                List<String> cells = List.of(line.split(" \\| ?", -1));
+                column = cells.contains("Jangada") ? cells.indexOf("Jangada") : column;
+                Matcher name = API_NAME.matcher(line.startsWith("| ") ? cells.get(column) : "");
+                while (name.find()) {
+                    found++;
+                    if (!Pattern.compile("\\." + name.group(1) + "[ (:]")
+                            .matcher(api)
+                            .find()) {
+                        missing.add(page + ": " + name.group(1));
+                    }
+                }
+            }
+        }
+        assertThat(missing).isEmpty();
+        assertThat(found).isGreaterThan(80);
+    }
+}

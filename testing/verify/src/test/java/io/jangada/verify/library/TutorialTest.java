@@ -1,0 +1,88 @@
+package io.jangada.verify.library;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.verify.SourceTree;
+import io.jangada.verify.process.ChildProcess;
+import io.jangada.verify.process.FreePorts;
+import io.jangada.verify.process.ServerCommand;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows docs/library/tutorial.md: takes the files from the page, and compiles the project after each step. */
+final class TutorialTest {
+    private static final Pattern EDIT = Pattern.compile("(?s)(Create|Add to) `(\\S+)`:\n\n```java\n(.*?)```");
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    private final String page = SourceTree.read(SourceTree.root().resolve("docs/library/tutorial.md"));
+    private final Path folder;
+
+    TutorialTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @Test
+    void eachStepCompiles() throws IOException {
+        assertThat(follow()).isEqualTo(page.split("```java", -1).length - 1).isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void aSnapshotFromTheClassPathIsRestoredOnTheModulePath() throws IOException {
+        follow();
+        String path = folder.resolve("classes") + File.pathSeparator + LibraryPath.asText();
+        String address = "127.0.0.1:" + FreePorts.take(1).get(0);
+        assertThat(answers("color=red\nsnapshot\nsize=9\n", "-cp", path, "demo.Main", "1", address))
+                .containsExactly("-> stored", "-> taken", "-> stored");
+        assertThat(answers("color\nsize\nshape\n", "-p", path, "-m", "demo/demo.Main", "1", address))
+                .containsExactly("-> red", "-> 9", "-> missing");
+    }
+
+    /** Returns the number of steps. */
+    private int follow() throws IOException {
+        Set<Path> main = new LinkedHashSet<>();
+        List<MatchResult> edits = EDIT.matcher(page).results().toList();
+        for (MatchResult edit : edits) {
+            Path file = folder.resolve(edit.group(2));
+            String code = edit.group(3);
+            if (edit.group(1).equals("Add to")) {
+                String previous = Files.readString(file);
+                code = previous.substring(0, previous.lastIndexOf('}')) + code + "}\n";
+            }
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, code);
+            if (edit.group(2).startsWith("src/test")) {
+                String path = Stream.concat(Stream.of(folder.resolve("classes")), ServerCommand.classPath().stream())
+                        .map(Path::toString)
+                        .collect(Collectors.joining(File.pathSeparator));
+                CounterProgram.compile(folder.resolve("test"), List.of("-cp", path), List.of(file));
+            } else {
+                main.add(file);
+                String option = file.endsWith("module-info.java") ? "-p" : "-cp";
+                CounterProgram.compile(folder, List.of(option, LibraryPath.asText()), List.copyOf(main));
+            }
+        }
+        return edits.size();
+    }
+
+    private List<String> answers(String input, String... arguments) {
+        List<String> command = Stream.concat(Stream.of(ServerCommand.java()), Stream.of(arguments))
+                .toList();
+        ChildProcess.Finished finished = ChildProcess.run(command, folder, input, LIMIT);
+        assertThat(finished.exitCode()).as(finished.output()).isZero();
+        return finished.output().lines().filter(line -> line.startsWith("-> ")).toList();
+    }
+}
