@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code for backups and recovery on the pages docs/library/snapshots-and-backups.md and docs/library/failures.md. */
+/**
+ * Runs the code for backups and recovery on the pages docs/library/snapshots-and-backups.md and
+ * docs/library/failures.md.
+ */
 @Timeout(90)
 final class RecoveryPageTest {
     private final Path folder;

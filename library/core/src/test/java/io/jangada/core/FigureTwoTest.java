@@ -30,8 +30,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Figure 2 of the Raft paper, sentence by sentence. The display names are paraphrases; docs/internals/paper-map.md maps each to
- * the code.
+ * Figure 2 of the Raft paper, sentence by sentence. The display names are paraphrases; docs/internals/paper-map.md maps
+ * each to the code.
  */
 class FigureTwoTest {
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The heartbeat from one host to another, for all their groups. It is sent as the command of a {@link ForwardRequest}
- * in {@link SharedTransport#HOST_GROUP}, so each transport can carry it. {@code docs/internals/formats/wire.md} has the bytes.
+ * in {@link SharedTransport#HOST_GROUP}, so each transport can carry it. {@code docs/internals/formats/wire.md} has the
+ * bytes.
  *
  * @param version identifies the current table of the sender
  * @param acknowledged the version of the receiver's table that the sender has

@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A backup in consecutive entries of the log ({@code docs/internals/formats/log.md}). Only the positions of its files are in
- * memory: the state machine reads the content from the log.
+ * A backup in consecutive entries of the log ({@code docs/internals/formats/log.md}). Only the positions of its files
+ * are in memory: the state machine reads the content from the log.
  */
 final class LoggedBackup {
     static final int MAX_HEADER_BYTES = 2 + Backup.Piece.MAX_NAME_LENGTH;

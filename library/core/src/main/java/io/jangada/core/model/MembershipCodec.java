@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encodes memberships and membership changes for log entries, snapshots and messages ({@code docs/internals/formats/log.md}). The
- * first byte is the format version. The decoding methods throw {@link IllegalArgumentException} with the reason if the
- * bytes are invalid.
+ * Encodes memberships and membership changes for log entries, snapshots and messages
+ * ({@code docs/internals/formats/log.md}). The first byte is the format version. The decoding methods throw
+ * {@link IllegalArgumentException} with the reason if the bytes are invalid.
  */
 public final class MembershipCodec {
     private static final int VERSION = 1;

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules of chapters 3, 4 and 6 of the Raft thesis that are not in Figure 2. {@code docs/internals/paper-map.md} maps each of
- * them to the code.
+ * The rules of chapters 3, 4 and 6 of the Raft thesis that are not in Figure 2. {@code docs/internals/paper-map.md}
+ * maps each of them to the code.
  */
 class ThesisTest {
 

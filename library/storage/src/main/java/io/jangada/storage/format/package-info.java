@@ -1,4 +1,6 @@
-/** The encoding of the identity file, of segments and of records, as described in {@code docs/internals/formats/log.md}. */
+/**
+ * The encoding of the identity file, of segments and of records, as described in {@code docs/internals/formats/log.md}.
+ */
 @NullMarked
 package io.jangada.storage.format;
 

@@ -1,4 +1,6 @@
-/** Snapshot files and the state files that snapshots share, as described in {@code docs/internals/formats/snapshot.md}. */
+/**
+ * Snapshot files and the state files that snapshots share, as described in {@code docs/internals/formats/snapshot.md}.
+ */
 @NullMarked
 package io.jangada.storage.snapshot;
 

@@ -22,7 +22,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applies each damage in the table of docs/internals/log-recovery.md to a log, and compares the result with the table. */
+/**
+ * Applies each damage in the table of docs/internals/log-recovery.md to a log, and compares the result with the table.
+ */
 class RecoveryTableTest {
     private static final Path PAGE = Path.of("../../docs/internals/log-recovery.md");
     private static final Pattern FIRST_WORD = Pattern.compile("\\| `?([a-z-]+)");

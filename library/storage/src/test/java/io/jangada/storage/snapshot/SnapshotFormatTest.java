@@ -26,7 +26,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bytes of docs/internals/formats/snapshot.md. All later releases must be able to read snapshots with these bytes. */
+/**
+ * The bytes of docs/internals/formats/snapshot.md. All later releases must be able to read snapshots with these bytes.
+ */
 class SnapshotFormatTest {
     private static final LogIdentity OWNER = new LogIdentity(new ClusterId(0x0102030405060708L), NodeId.of(0x1a));
     private static final String NAME = "000000000000000a-0000000000000003-4e2710bdc9c5105d.snapshot";

@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes the peer protocol, as {@code docs/internals/formats/wire.md} describes it: handshakes and frames in byte
- * buffers, without sockets.
+ * Encodes and decodes the peer protocol, as {@code docs/internals/formats/wire.md} describes it: handshakes and frames
+ * in byte buffers, without sockets.
  */
 @NullMarked
 package io.jangada.transport.wire;

@@ -8,7 +8,9 @@ import io.jangada.kv.model.Permission;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The encoding of users, roles and settings in the records of a store. docs/internals/store.md describes every byte. */
+/**
+ * The encoding of users, roles and settings in the records of a store. docs/internals/store.md describes every byte.
+ */
 public final class AuthRecords {
     private static final int ENABLED = 1;
 

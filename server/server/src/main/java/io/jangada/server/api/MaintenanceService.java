@@ -119,8 +119,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     /**
-     * Sends a backup in Jangada's own format (docs/internals/formats/snapshot.md), inside the frame that etcd's clients check. Clients
-     * of etcd can therefore save it, and Jangada's command line can restore it.
+     * Sends a backup in Jangada's own format (docs/internals/formats/snapshot.md), inside the frame that etcd's clients
+     * check. Clients of etcd can therefore save it, and Jangada's command line can restore it.
      */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
 /**
- * Writes a backup in one pass, without knowing its length in advance (docs/internals/formats/snapshot.md describes the format). Keeps
- * one chunk in memory.
+ * Writes a backup in one pass, without knowing its length in advance (docs/internals/formats/snapshot.md describes the
+ * format). Keeps one chunk in memory.
  */
 public final class BackupWriter {
     private final OutputStream target;

@@ -32,7 +32,10 @@ class BackupFileTest {
         this.file = folder.resolve("backup");
     }
 
-    /** docs/internals/formats/snapshot.md describes these bytes. All later releases must be able to read backups of this release. */
+    /**
+     * docs/internals/formats/snapshot.md describes these bytes. All later releases must be able to read backups of this
+     * release.
+     */
     @Test
     void theFormatIsFixed() throws IOException {
         byte[] backup = SampleBackup.ofKeys(1);

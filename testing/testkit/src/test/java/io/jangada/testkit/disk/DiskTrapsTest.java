@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests of the known disk faults in {@code docs/internals/traps.md}. The method names start with the numbers of that page. */
+/**
+ * Tests of the known disk faults in {@code docs/internals/traps.md}. The method names start with the numbers of that
+ * page.
+ */
 class DiskTrapsTest {
     private final SimDisk disk = new SimDisk("sim");
 

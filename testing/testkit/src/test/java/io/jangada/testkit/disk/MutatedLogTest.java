@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Damaged files never lead to a wrong log, nor to a shorter one without a report. After damage, all synced entries are
  * found or reported as missing, or the log is rejected with the file and offset.
  *
- * <p>The format has one exception, described in {@code docs/internals/log-recovery.md}: damage that covers a record and the end mark
- * of the last synced write removes the entries together with the only trace of them. Damage to a single block cannot do
- * this.
+ * <p>The format has one exception, described in {@code docs/internals/log-recovery.md}: damage that covers a record and
+ * the end mark of the last synced write removes the entries together with the only trace of them. Damage to a single
+ * block cannot do this.
  */
 class MutatedLogTest {
     private static final int LOGS = 30;

@@ -10,7 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulates clusters of production nodes with many seeds. {@code docs/internals/simulation.md} explains how to replay a seed. */
+/**
+ * Simulates clusters of production nodes with many seeds. {@code docs/internals/simulation.md} explains how to replay a
+ * seed.
+ */
 class SimulationTest {
     private static final int THREADS = 2;
     private static final int SHOWN_LINES = 60;

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Changes all certificates of a cluster while clients use it, with the steps in {@code docs/server/tls.md}: only files are
- * replaced. Members and clients have separate copies of the files, as on separate machines.
+ * Changes all certificates of a cluster while clients use it, with the steps in {@code docs/server/tls.md}: only files
+ * are replaced. Members and clients have separate copies of the files, as on separate machines.
  */
 final class CertificateChangeTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -106,7 +106,10 @@ final class DocumentationTest {
                 .collect(Collectors.toSet());
         List<String> missing = new ArrayList<>();
         for (String page : List.of(
-                "ARCHITECTURE.md", "CONTRIBUTING.md", "docs/internals/paper-map.md", "docs/internals/decisions/0001-code-rules-that-the-build-enforces-without-exceptions.md")) {
+                "ARCHITECTURE.md",
+                "CONTRIBUTING.md",
+                "docs/internals/paper-map.md",
+                "docs/internals/decisions/0001-code-rules-that-the-build-enforces-without-exceptions.md")) {
             Matcher name = CLASS.matcher(SourceTree.read(SourceTree.root().resolve(page)));
             while (name.find()) {
                 if (!classes.contains(name.group(1)) && !NOT_CLASSES.contains(name.group(1))) {

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 /**
  * Known mistakes of students, each with a run that detects it.
  *
- * <p>The source changes are in the resource folder {@code lab-defects}, and {@code docs/labs/defects.md} describes them.
- * {@link DefectSearchTest} has found the seeds.
+ * <p>The source changes are in the resource folder {@code lab-defects}, and {@code docs/labs/defects.md} describes
+ * them. {@link DefectSearchTest} has found the seeds.
  */
 enum Defect {
     A1_FORGETS_ITS_VOTE("Figure8Unreliable", 19, "was applied before"),
