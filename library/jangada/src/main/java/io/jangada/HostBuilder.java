@@ -106,6 +106,12 @@ public final class HostBuilder {
         return this;
     }
 
+    /** Sets the default of each group for {@link Jangada#clockDriftPercent}, from 0 to 50. The default is 10. */
+    public HostBuilder clockDriftPercent(int percent) {
+        defaults.options = defaults.options.withClockDriftPercent(percent);
+        return this;
+    }
+
     /** Sets the size of a log file. The default is 256 KiB. Larger files need fewer syncs but more space. */
     public HostBuilder segmentBytes(int bytes) {
         logOptions = logOptions.withSegmentBytes(bytes);
@@ -158,6 +164,7 @@ public final class HostBuilder {
                             endpoint.addressReader,
                             defaults.timing,
                             defaults.limits,
+                            defaults.options,
                             logs,
                             environment,
                             catalog,

@@ -3,6 +3,7 @@ package io.jangada;
 import io.jangada.api.ClusterId;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
+import io.jangada.core.config.Options;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SharedTransport;
@@ -17,6 +18,7 @@ record HostParts(
         AddressReader addressReader,
         Timing timing,
         Limits limits,
+        Options options,
         LogOptions logOptions,
         HostEnvironment environment,
         GroupCatalog catalog,
@@ -28,6 +30,7 @@ record HostParts(
         settings.name(self, address);
         settings.timing = timing;
         settings.limits = limits;
+        settings.options = options;
         return settings;
     }
 

@@ -263,9 +263,26 @@ public final class Jangada<R> {
     /**
      * Enables reads with {@link io.jangada.api.ReadLevel#LEASE}, which rely on the clocks of the nodes. The default is
      * false. The same on all nodes.
+     *
+     * @see #clockDriftPercent
      */
     public Jangada<R> leaseReads(boolean value) {
         settings.options = settings.options.withLeaseReads(value);
+        return this;
+    }
+
+    /**
+     * Sets the largest difference between the speeds of two nodes' clocks, in percent. The default is 10, or the value
+     * of the host. It has an effect only with {@link #leaseReads}.
+     *
+     * <p>A lease is shorter than the shortest election timeout by this share. If the clocks differ by more, a lease
+     * read can be stale. A higher value is always safe, but more reads then need a round of messages. Only the value of
+     * the current leader counts, so set it on all nodes.
+     *
+     * @throws IllegalArgumentException if the value is not from 0 to 50
+     */
+    public Jangada<R> clockDriftPercent(int percent) {
+        settings.options = settings.options.withClockDriftPercent(percent);
         return this;
     }
 

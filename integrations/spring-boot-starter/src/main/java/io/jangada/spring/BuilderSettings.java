@@ -25,6 +25,7 @@ record BuilderSettings(JangadaProperties properties, Jangada<?> builder) {
         }
         set("listen", properties.listen(), builder::listen);
         set("request-timeout", properties.requestTimeout(), builder::requestTimeout);
+        set("clock-drift-percent", properties.clockDriftPercent(), builder::clockDriftPercent);
         set("disk-reserve", properties.diskReserve().toBytes(), builder::diskReserve);
         set("timing", properties.timing(), times -> builder.timing(timing(times)));
         set("snapshots", properties.snapshots(), snapshots -> builder.snapshots(policy(snapshots)));

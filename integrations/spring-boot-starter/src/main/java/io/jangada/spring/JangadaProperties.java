@@ -20,6 +20,7 @@ import org.springframework.util.unit.DataSize;
  * @param requestTimeout Time after which a command or read fails.
  * @param shutdownTimeout Longest wait for open commands and the leadership transfer at shutdown. 0 skips both.
  * @param leaseReads Whether to enable reads with the level LEASE. The same on all nodes.
+ * @param clockDriftPercent Largest difference between the speeds of two clocks that lease reads tolerate, 0 to 50.
  * @param diskReserve Free space below which the node rejects commands.
  */
 @ConfigurationProperties(prefix = "jangada", ignoreUnknownFields = false)
@@ -34,6 +35,7 @@ record JangadaProperties(
         @DefaultValue("5s") Duration requestTimeout,
         @DefaultValue("10s") Duration shutdownTimeout,
         @DefaultValue("false") boolean leaseReads,
+        @DefaultValue("10") int clockDriftPercent,
         @DefaultValue("256MB") DataSize diskReserve,
         @DefaultValue Times timing,
         @DefaultValue Snapshots snapshots,

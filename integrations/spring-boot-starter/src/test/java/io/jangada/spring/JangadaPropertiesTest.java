@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
+import io.jangada.core.config.Options;
 import io.jangada.core.config.Timing;
 import io.jangada.node.SnapshotPolicy;
 import java.io.IOException;
@@ -36,6 +37,7 @@ class JangadaPropertiesTest {
         "directory, '', directory, It is missing",
         "listen, 7000, listen, host:port",
         "request-timeout, 0, request-timeout, positive",
+        "clock-drift-percent, 51, clock-drift-percent, from 0 to 50",
         "timing.election-timeout, 60ms, timing, too short",
         "snapshots.every-entries, 0, snapshots, at least 1",
         "tls.certificate, n1.crt, tls.key, all three files"
@@ -50,6 +52,7 @@ class JangadaPropertiesTest {
         JangadaProperties properties = bind("id", "1");
         assertThat(BuilderSettings.timing(properties.timing())).isEqualTo(Timing.DEFAULT);
         assertThat(BuilderSettings.policy(properties.snapshots())).isEqualTo(SnapshotPolicy.DEFAULT);
+        assertThat(properties.clockDriftPercent()).isEqualTo(Options.DEFAULT.clockDriftPercent());
     }
 
     @Test

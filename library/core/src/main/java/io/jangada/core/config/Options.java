@@ -7,7 +7,8 @@ package io.jangada.core.config;
  *     rejects them
  * @param leaseReads whether a leader may answer reads without a round of messages while no other node can lead. Must be
  *     the same on every node
- * @param clockDriftPercent the largest difference between the speeds of two nodes' clocks, in percent. Shortens leases
+ * @param clockDriftPercent the largest difference between the speeds of two nodes' clocks, in percent, from 0 to 50.
+ *     The default is 10. A lease is shorter than the shortest election timeout by this share
  * @param promotionRounds the number of rounds in which a new voter must catch up (thesis §4.2.1)
  * @param incarnation the random number of this node's data folder, which reveals that a node has lost its data; 0 turns
  *     the check off
@@ -44,6 +45,12 @@ public record Options(
     public Options withLeaseReads(boolean allowed) {
         return new Options(
                 forwardProposals, allowed, clockDriftPercent, promotionRounds, incarnation, earlyStart, durableFirst);
+    }
+
+    /** Returns a copy with another {@link #clockDriftPercent}, from 0 to 50. */
+    public Options withClockDriftPercent(int percent) {
+        return new Options(
+                forwardProposals, leaseReads, percent, promotionRounds, incarnation, earlyStart, durableFirst);
     }
 
     public Options withIncarnation(long number) {
