@@ -37,9 +37,7 @@ module io.jangada.server {
 
     opens io.jangada.server.command to
             info.picocli;
-    opens io.jangada.server.command.etcd to
-            info.picocli;
     // The logging configuration names classes of this package.
-    opens io.jangada.server.log to
+    opens io.jangada.server.observe to
             ch.qos.logback.core;
 }

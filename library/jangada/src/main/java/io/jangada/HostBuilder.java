@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and starts one {@link RaftHost}. Required are {@link #self} and {@link #directory}. Not thread-safe. */
 public final class HostBuilder {
-    private final Endpoint endpoint = new Endpoint();
+    private final PeerSettings endpoint = new PeerSettings();
     private final NodeSettings defaults = NodeSettings.forManyGroups();
     /** Small files and buffers, and no thread to prepare a segment, because each group has its own. */
     private LogOptions logOptions = new LogOptions(
@@ -60,7 +60,7 @@ public final class HostBuilder {
 
     /** See {@link Jangada#listen}. */
     public HostBuilder listen(String address) {
-        endpoint.listen = Endpoint.checked(address);
+        endpoint.listen = PeerSettings.checked(address);
         return this;
     }
 

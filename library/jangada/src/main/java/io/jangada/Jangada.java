@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class Jangada<R> {
     private final StateMachine<R> stateMachine;
     private final NodeSettings settings;
-    private final Endpoint endpoint = new Endpoint();
+    private final PeerSettings endpoint = new PeerSettings();
     private final StoreSettings stores;
     private final @Nullable HostedStart<R> onHost;
     private @Nullable Executor executor;
@@ -100,7 +100,7 @@ public final class Jangada<R> {
      */
     public Jangada<R> listen(String address) {
         requireNoHost("listen");
-        endpoint.listen = Endpoint.checked(address);
+        endpoint.listen = PeerSettings.checked(address);
         return this;
     }
 
@@ -114,7 +114,7 @@ public final class Jangada<R> {
      */
     public Jangada<R> peer(NodeId id, String address) {
         settings.name(id, address);
-        if (Endpoint.parse(address).getPort() == 0) {
+        if (PeerSettings.parse(address).getPort() == 0) {
             throw new IllegalArgumentException("Cannot connect to port 0 of \"" + address
                     + "\". Write the port on which node " + id + " listens, as in 10.0.0.1:7000");
         }

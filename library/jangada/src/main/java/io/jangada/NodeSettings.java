@@ -51,7 +51,7 @@ final class NodeSettings {
     }
 
     void name(NodeId id, String address) {
-        if (addresses.putIfAbsent(Endpoint.checked(id), Endpoint.checked(address)) != null) {
+        if (addresses.putIfAbsent(PeerSettings.checked(id), PeerSettings.checked(address)) != null) {
             throw new IllegalArgumentException("Node " + id + " is named twice. Call self or peer once for each node");
         }
     }

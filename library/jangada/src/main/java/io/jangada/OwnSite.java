@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param executor runs the workers; null for a thread for each worker
  */
-record OwnSite(Endpoint endpoint, @Nullable Executor executor) implements Site {
+record OwnSite(PeerSettings endpoint, @Nullable Executor executor) implements Site {
     @Override
     public StoreOwner owner() {
         return new StoreOwner(endpoint.cluster, endpoint.self(), GroupId.FIRST);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
         description =
                 "Compares the log with a plain file on a disk of this machine, and measures how long a start takes"
                         + " to read 1 GiB of log. Needs 2 GiB.")
-public final class LogBench extends BenchCommand {
+public final class LogBench extends BenchOptions {
     private static final List<String> BENCHMARKS = List.of("fresh", "recycled");
     private static final List<String> SIZES = List.of("1", "64", "1024");
     private static final String ALLOCATION = "gc.alloc.rate.norm";

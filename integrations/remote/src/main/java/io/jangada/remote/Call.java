@@ -1,6 +1,6 @@
 package io.jangada.remote;
 
-import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.FrameBody;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,11 +28,11 @@ final class Call {
     }
 
     /** Ends this call with the reply to an executed request. */
-    void executed(Message reply) {
-        if (reply instanceof Message.Result value) {
+    void executed(FrameBody reply) {
+        if (reply instanceof FrameBody.Result value) {
             result.complete(value.payload().bytes());
         } else {
-            String reason = reply instanceof Message.Failure failure ? failure.reason() : "Unexpected reply " + reply;
+            String reason = reply instanceof FrameBody.Failure failure ? failure.reason() : "Unexpected reply " + reply;
             fail(new NoResultException(reason, null));
         }
     }

@@ -3,8 +3,8 @@ package io.jangada.remote;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.remote.wire.FailureKind;
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameType;
-import io.jangada.remote.wire.Message;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.ProtocolException;
@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 /** The connection of a client to one server. It matches replies to requests, and ends each request in time. */
 final class ClientConnection extends Connection {
     private final ClientContext client;
-    private final Endpoint endpoint;
+    private final ServerLink endpoint;
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
     private long lastRequest;
-    private Message.@Nullable Welcome welcome;
+    private FrameBody.@Nullable Welcome welcome;
 
-    private record Attempt(Consumer<Message> reply, Future<?> timer) {}
+    private record Attempt(Consumer<FrameBody> reply, Future<?> timer) {}
 
-    ClientConnection(Channel channel, ClientContext client, Endpoint endpoint) {
+    ClientConnection(Channel channel, ClientContext client, ServerLink endpoint) {
         super(channel, client.network());
         this.client = client;
         this.endpoint = endpoint;
@@ -36,13 +36,13 @@ final class ClientConnection extends Connection {
     public void channelActive(ChannelHandlerContext context) {
         setIdleTimeout(RemoteLimits.DEFAULT.idleTimeout());
         sendPreface();
-        send(0, new Message.Hello(FrameType.VERSION, FrameType.VERSION, client.group()));
+        send(0, new FrameBody.Hello(FrameType.VERSION, FrameType.VERSION, client.group()));
     }
 
     /** Sends a request once, and passes exactly one reply or failure to the consumer. */
-    void request(Message message, long timeoutNanos, Consumer<Message> reply) {
+    void request(FrameBody message, long timeoutNanos, Consumer<FrameBody> reply) {
         if (!channel.isWritable()) {
-            reply.accept(new Message.Failure(
+            reply.accept(new FrameBody.Failure(
                     FailureKind.OVERLOADED, "Earlier requests have not been sent yet. Send fewer at a time"));
             return;
         }
@@ -59,10 +59,10 @@ final class ClientConnection extends Connection {
     }
 
     private void abandon(long request, String reason) {
-        complete(request, new Message.Failure(FailureKind.UNKNOWN, reason));
+        complete(request, new FrameBody.Failure(FailureKind.UNKNOWN, reason));
     }
 
-    private void complete(long request, Message reply) {
+    private void complete(long request, FrameBody reply) {
         Attempt attempt = attempts.remove(request);
         if (attempt != null) {
             attempt.timer().cancel(false);
@@ -82,26 +82,26 @@ final class ClientConnection extends Connection {
             throw new ProtocolException("it sent an unexpected frame " + type);
         }
         if (type.payloadBytes(bodyBytes) > client.maxMessageBytes()) {
-            String reason = Arguments.tooLarge("result", bodyBytes, "client", client.maxMessageBytes());
-            complete(request, new Message.Failure(FailureKind.NO_RESULT, reason));
+            String reason = RemoteArguments.tooLarge("result", bodyBytes, "client", client.maxMessageBytes());
+            complete(request, new FrameBody.Failure(FailureKind.NO_RESULT, reason));
             return false;
         }
         return true;
     }
 
     @Override
-    void handle(long request, Message message) throws ProtocolException {
-        if (message instanceof Message.Welcome accepted) {
+    void handle(long request, FrameBody message) throws ProtocolException {
+        if (message instanceof FrameBody.Welcome accepted) {
             if (accepted.version() != FrameType.VERSION) {
                 throw new ProtocolException("it chose the unknown protocol version " + accepted.version());
             }
             welcome = accepted;
             setIdleTimeout(Duration.ofMillis(accepted.idleTimeoutMillis()));
-        } else if (message instanceof Message.Refusal refusal) {
+        } else if (message instanceof FrameBody.Refusal refusal) {
             end(refusal.reason());
-        } else if (message instanceof Message.View view) {
+        } else if (message instanceof FrameBody.View view) {
             endpoint.viewArrived(this, requireNonNull(welcome).node(), view);
-        } else if (!(message instanceof Message.Ping)) {
+        } else if (!(message instanceof FrameBody.Ping)) {
             complete(request, message);
         }
     }
@@ -109,7 +109,7 @@ final class ClientConnection extends Connection {
     @Override
     void onTick() {
         if (welcome != null && channel.isWritable()) {
-            send(0, new Message.Ping());
+            send(0, new FrameBody.Ping());
         }
     }
 

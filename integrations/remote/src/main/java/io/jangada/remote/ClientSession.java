@@ -2,7 +2,7 @@ package io.jangada.remote;
 
 import io.jangada.api.error.SessionExpiredException;
 import io.jangada.remote.wire.FailureKind;
-import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.Proposer;
 import io.jangada.session.Session;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Submits the commands of a client to a {@link Session}, which repeats them. It opens a session for the first command,
  * and another one after an expiry. Runs on the thread of the client.
  */
-final class ClientSession implements Proposer<Message> {
+final class ClientSession implements Proposer<FrameBody> {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-    private static final Message.Failure NO_REPLY = new Message.Failure(
+    private static final FrameBody.Failure NO_REPLY = new FrameBody.Failure(
             FailureKind.UNAVAILABLE, "Check that a majority of the members runs, or raise the timeout");
 
     private final ClientContext client;
@@ -32,8 +32,8 @@ final class ClientSession implements Proposer<Message> {
     /** The commands that wait for a session, each with the timer of its deadline. */
     private final Map<Call, Future<?>> waiting = new LinkedHashMap<>();
 
-    private @Nullable Session<Message> session;
-    private Message.Failure lastFailure = NO_REPLY;
+    private @Nullable Session<FrameBody> session;
+    private FrameBody.Failure lastFailure = NO_REPLY;
     private boolean opening;
     private boolean closed;
 
@@ -85,7 +85,7 @@ final class ClientSession implements Proposer<Message> {
                 .whenComplete((opened, failure) -> opened(opened));
     }
 
-    private void opened(@Nullable Session<Message> opened) {
+    private void opened(@Nullable Session<FrameBody> opened) {
         opening = false;
         if (opened == null) {
             Future<?> unused = client.after(client.options().maxBackoff().toNanos(), this::open);
@@ -99,27 +99,27 @@ final class ClientSession implements Proposer<Message> {
     }
 
     @Override
-    public CompletableFuture<SessionReply<Message>> propose(byte[] command) {
+    public CompletableFuture<SessionReply<FrameBody>> propose(byte[] command) {
         return propose(command, client.options().attemptTimeout());
     }
 
     @Override
-    public CompletableFuture<SessionReply<Message>> propose(byte[] command, Duration timeout) {
+    public CompletableFuture<SessionReply<FrameBody>> propose(byte[] command, Duration timeout) {
         return closed ? CompletableFuture.failedFuture(RemoteClient.closedException()) : send(command, timeout);
     }
 
-    private CompletableFuture<SessionReply<Message>> send(byte[] command, Duration timeout) {
+    private CompletableFuture<SessionReply<FrameBody>> send(byte[] command, Duration timeout) {
         // The node times out first, so that it can report that the command had no effect.
         int nodeMillis = (int) Math.max(1, timeout.toMillis() * 9 / 10);
-        CompletableFuture<SessionReply<Message>> answer = new CompletableFuture<>();
-        router.request(new Message.Command(nodeMillis, new Payload(command)), timeout.toNanos(), reply -> {
-            if (reply instanceof Message.Failure failure && failure.kind() != FailureKind.NO_RESULT) {
+        CompletableFuture<SessionReply<FrameBody>> answer = new CompletableFuture<>();
+        router.request(new FrameBody.Command(nodeMillis, new Payload(command)), timeout.toNanos(), reply -> {
+            if (reply instanceof FrameBody.Failure failure && failure.kind() != FailureKind.NO_RESULT) {
                 lastFailure = failure;
                 answer.completeExceptionally(failure.kind().toException(failure.reason()));
             } else {
                 lastFailure = NO_REPLY;
                 answer.complete(
-                        reply instanceof Message.SessionStatus status
+                        reply instanceof FrameBody.SessionStatus status
                                 ? status.reply()
                                 : new SessionReply.Done<>(reply, false));
             }

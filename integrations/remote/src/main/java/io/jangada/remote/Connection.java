@@ -1,8 +1,8 @@
 package io.jangada.remote;
 
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameReader;
 import io.jangada.remote.wire.FrameWriter;
-import io.jangada.remote.wire.Message;
 import io.jangada.transport.tls.TlsFailure;
 import io.jangada.transport.tls.Validity;
 import io.netty.buffer.ByteBuf;
@@ -38,7 +38,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
         this.network = network;
     }
 
-    abstract void handle(long request, Message message) throws ProtocolException;
+    abstract void handle(long request, FrameBody message) throws ProtocolException;
 
     /**
      * Called once, at the end of the connection.
@@ -55,12 +55,12 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
                 channel.writeAndFlush(FrameWriter.preface(channel.alloc().buffer()));
     }
 
-    final void send(long request, Message message) {
+    final void send(long request, FrameBody message) {
         ChannelFuture unused = write(request, message);
     }
 
     /** Sends a message. The future completes when the message uses no memory of this process. */
-    final ChannelFuture write(long request, Message message) {
+    final ChannelFuture write(long request, FrameBody message) {
         return channel.writeAndFlush(FrameWriter.frame(channel.alloc().buffer(), request, message));
     }
 
@@ -101,7 +101,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     }
 
     @Override
-    public final void receive(long request, Message message) throws ProtocolException {
+    public final void receive(long request, FrameBody message) throws ProtocolException {
         silentTicks = 0;
         if (!ended) {
             handle(request, message);

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.RaftException;
 import io.jangada.remote.wire.FailureKind;
-import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionCommand;
@@ -24,7 +24,7 @@ record NodeRequests<R>(
     /** Limits the time for which the command of a lost client uses memory. */
     private static final int LONGEST_ATTEMPT_MILLIS = 60_000;
 
-    CompletableFuture<Message> propose(Message.Command request) throws ProtocolException {
+    CompletableFuture<FrameBody> propose(FrameBody.Command request) throws ProtocolException {
         byte[] command = request.payload().bytes();
         try {
             if (SessionCommand.decode(command) instanceof SessionCommand.SetLimits) {
@@ -40,48 +40,49 @@ record NodeRequests<R>(
                 .exceptionally(NodeRequests::failure);
     }
 
-    CompletableFuture<Message> read(Message.Query request) {
+    CompletableFuture<FrameBody> read(FrameBody.Query request) {
         byte[] query = request.payload().bytes();
-        return node.<Message>read(request.level(), () -> result("query", () -> queries.apply(query)))
+        return node.<FrameBody>read(request.level(), () -> result("query", () -> queries.apply(query)))
                 .exceptionally(NodeRequests::failure);
     }
 
-    private Message reply(SessionReply<R> reply) {
+    private FrameBody reply(SessionReply<R> reply) {
         if (reply instanceof SessionReply.Done<R> done) {
             return result("codec", () -> codec.encode(done.result()));
         } else if (reply instanceof SessionReply.Opened<R> opened) {
-            return new Message.SessionStatus(new SessionReply.Opened<>(opened.sessionId(), opened.timeToLiveMillis()));
+            return new FrameBody.SessionStatus(
+                    new SessionReply.Opened<>(opened.sessionId(), opened.timeToLiveMillis()));
         } else if (reply instanceof SessionReply.Alive<R>) {
-            return new Message.SessionStatus(new SessionReply.Alive<>());
+            return new FrameBody.SessionStatus(new SessionReply.Alive<>());
         } else if (reply instanceof SessionReply.Closed<R>) {
-            return new Message.SessionStatus(new SessionReply.Closed<>());
+            return new FrameBody.SessionStatus(new SessionReply.Closed<>());
         } else if (reply instanceof SessionReply.Expired<R> expired) {
-            return new Message.SessionStatus(new SessionReply.Expired<>(expired.sessionId()));
+            return new FrameBody.SessionStatus(new SessionReply.Expired<>(expired.sessionId()));
         } else if (reply instanceof SessionReply.Refused<R> refused) {
-            return new Message.Failure(FailureKind.OVERLOADED, refused.detail());
+            return new FrameBody.Failure(FailureKind.OVERLOADED, refused.detail());
         }
-        return new Message.Failure(FailureKind.UNKNOWN, "The session has already ended this command: " + reply);
+        return new FrameBody.Failure(FailureKind.UNKNOWN, "The session has already ended this command: " + reply);
     }
 
-    private Message result(String source, Supplier<byte[]> result) {
+    private FrameBody result(String source, Supplier<byte[]> result) {
         byte[] bytes;
         try {
             bytes = requireNonNull(result.get(), "it returned null instead of an array");
         } catch (RuntimeException e) {
-            return new Message.Failure(FailureKind.NO_RESULT, "The " + source + " failed on the server: " + e);
+            return new FrameBody.Failure(FailureKind.NO_RESULT, "The " + source + " failed on the server: " + e);
         }
         if (bytes.length > maxResultBytes) {
-            return new Message.Failure(
-                    FailureKind.NO_RESULT, Arguments.tooLarge("result", bytes.length, "server", maxResultBytes));
+            return new FrameBody.Failure(
+                    FailureKind.NO_RESULT, RemoteArguments.tooLarge("result", bytes.length, "server", maxResultBytes));
         }
         // The next command can modify the array before the network thread has sent it.
-        return new Message.Result(new Payload(bytes.clone()));
+        return new FrameBody.Result(new Payload(bytes.clone()));
     }
 
-    private static Message failure(Throwable failure) {
+    private static FrameBody failure(Throwable failure) {
         Throwable why =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return new Message.Failure(
+        return new FrameBody.Failure(
                 FailureKind.of(why), why instanceof RaftException ? String.valueOf(why.getMessage()) : why.toString());
     }
 }

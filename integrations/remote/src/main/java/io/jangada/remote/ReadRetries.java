@@ -4,7 +4,7 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.remote.wire.FailureKind;
-import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 import java.util.concurrent.Future;
 
@@ -15,7 +15,8 @@ final class ReadRetries {
     private final ReadLevel level;
     private final Call call;
     private int attempts;
-    private Message.Failure last = new Message.Failure(FailureKind.UNAVAILABLE, "It was not sent. Raise the timeout");
+    private FrameBody.Failure last =
+            new FrameBody.Failure(FailureKind.UNAVAILABLE, "It was not sent. Raise the timeout");
 
     ReadRetries(ClientContext client, Router router, ReadLevel level, Call call) {
         this.client = client;
@@ -35,12 +36,12 @@ final class ReadRetries {
                             : new ReadTimeoutException(text));
         } else if (!call.result.isDone()) {
             attempts++;
-            router.request(new Message.Query(level, new Payload(call.bytes)), nanos, this::replied);
+            router.request(new FrameBody.Query(level, new Payload(call.bytes)), nanos, this::replied);
         }
     }
 
-    private void replied(Message reply) {
-        if (!(reply instanceof Message.Failure failure) || failure.kind() == FailureKind.NO_RESULT) {
+    private void replied(FrameBody reply) {
+        if (!(reply instanceof FrameBody.Failure failure) || failure.kind() == FailureKind.NO_RESULT) {
             call.executed(reply);
         } else if (failure.kind() == FailureKind.TOO_LARGE) {
             call.fail(failure.kind().toException(failure.reason()));

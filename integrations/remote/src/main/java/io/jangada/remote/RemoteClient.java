@@ -77,7 +77,7 @@ public final class RemoteClient<R> implements AutoCloseable {
         if (requireNonNull(addresses, "addresses").isEmpty()) {
             throw new IllegalArgumentException("addresses is empty. Name at least one server, as in 10.0.0.1:7100");
         }
-        addresses.forEach(Arguments::address);
+        addresses.forEach(RemoteArguments::address);
         return new Builder<>(List.copyOf(addresses), requireNonNull(codec, "codec"));
     }
 
@@ -126,10 +126,10 @@ public final class RemoteClient<R> implements AutoCloseable {
 
     private <T> CompletableFuture<T> call(
             byte[] bytes, Duration timeout, Consumer<Call> start, ResultCodec<T> decoder) {
-        Arguments.time("timeout", timeout);
+        RemoteArguments.time("timeout", timeout);
         if (bytes.length > context.maxMessageBytes()) {
             return CompletableFuture.failedFuture(new CommandTooLargeException(
-                    Arguments.tooLarge("request", bytes.length, "client", context.maxMessageBytes())));
+                    RemoteArguments.tooLarge("request", bytes.length, "client", context.maxMessageBytes())));
         }
         Call call = new Call(bytes.clone(), timeout);
         CompletableFuture<T> future = new CompletableFuture<>();
@@ -208,7 +208,7 @@ public final class RemoteClient<R> implements AutoCloseable {
     public static final class Builder<R> {
         private final List<String> addresses;
         private final ResultCodec<R> codec;
-        private String group = Arguments.DEFAULT_GROUP;
+        private String group = RemoteArguments.DEFAULT_GROUP;
         private SessionOptions options = SessionOptions.DEFAULT;
         private int maxMessageBytes = RemoteLimits.DEFAULT.maxMessageBytes();
         private @Nullable RemoteTls tls;
@@ -220,20 +220,20 @@ public final class RemoteClient<R> implements AutoCloseable {
 
         /** Sets the name of the group, as in {@link RemoteServer.Builder#group}. */
         public Builder<R> group(String name) {
-            group = Arguments.group(name);
+            group = RemoteArguments.group(name);
             return this;
         }
 
         /** Sets the number of requests in progress, their deadline and their retries. They apply to reads too. */
         public Builder<R> options(SessionOptions value) {
-            Arguments.time("deadline", requireNonNull(value, "value").deadline());
+            RemoteArguments.time("deadline", requireNonNull(value, "value").deadline());
             options = value;
             return this;
         }
 
         /** Sets the largest command, query and result. The default is 2 MiB. */
         public Builder<R> maxMessageBytes(int bytes) {
-            maxMessageBytes = Arguments.messageBytes(bytes);
+            maxMessageBytes = RemoteArguments.messageBytes(bytes);
             return this;
         }
 

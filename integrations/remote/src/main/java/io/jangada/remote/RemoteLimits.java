@@ -23,12 +23,12 @@ public record RemoteLimits(int maxConnections, int maxMessageBytes, long maxPend
         if (maxConnections < 1) {
             throw new IllegalArgumentException("maxConnections is " + maxConnections + "; it must be at least 1");
         }
-        long least = MemoryBudget.SHARES * MemoryBudget.costOf(Arguments.messageBytes(maxMessageBytes));
+        long least = MemoryBudget.SHARES * MemoryBudget.costOf(RemoteArguments.messageBytes(maxMessageBytes));
         if (maxPendingBytes < least) {
             throw new IllegalArgumentException("maxPendingBytes is " + maxPendingBytes + "; for messages of "
                     + maxMessageBytes + " bytes, it must be at least " + least);
         }
-        Arguments.time("idleTimeout", idleTimeout);
+        RemoteArguments.time("idleTimeout", idleTimeout);
     }
 
     /** Returns these limits with another number of connections. */

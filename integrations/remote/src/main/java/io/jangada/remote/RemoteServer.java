@@ -113,7 +113,7 @@ public final class RemoteServer implements AutoCloseable {
     public static final class Builder<R> {
         private final RaftNode<SessionReply<R>> node;
         private final ResultCodec<R> codec;
-        private String group = Arguments.DEFAULT_GROUP;
+        private String group = RemoteArguments.DEFAULT_GROUP;
         private RemoteLimits limits = RemoteLimits.DEFAULT;
         private @Nullable RemoteTls tls;
         private BiFunction<NodeId, MemberInfo, @Nullable String> addresses = (id, member) -> null;
@@ -128,7 +128,7 @@ public final class RemoteServer implements AutoCloseable {
 
         /** Sets the name of the group. Clients with another name are refused. The default is "default". */
         public Builder<R> group(String name) {
-            group = Arguments.group(name);
+            group = RemoteArguments.group(name);
             return this;
         }
 
@@ -175,7 +175,7 @@ public final class RemoteServer implements AutoCloseable {
          * @throws IOException if the address or a TLS file cannot be used. The message says why and what to do
          */
         public RemoteServer start(String address) throws IOException {
-            InetSocketAddress listen = Arguments.listenAddress(address);
+            InetSocketAddress listen = RemoteArguments.listenAddress(address);
             NodeRequests<R> requests = new NodeRequests<>(node, codec, queries, limits.maxMessageBytes());
             int threads = Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
             Network network = new Network("jangada-remote-server", threads, tls);

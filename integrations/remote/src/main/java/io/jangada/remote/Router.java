@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FailureKind;
-import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.FrameBody;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 final class Router {
     private final ClientContext client;
     private final List<String> configured;
-    private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+    private final Map<String, ServerLink> endpoints = new LinkedHashMap<>();
     private final CompletableFuture<Boolean> firstContact = new CompletableFuture<>();
 
     /** The view with the highest term among those that name a leader. */
-    private volatile Message.View newest = Message.View.EMPTY;
+    private volatile FrameBody.View newest = FrameBody.View.EMPTY;
 
     private volatile String problems;
 
@@ -53,13 +53,13 @@ final class Router {
     }
 
     /** Sends a request once, and passes exactly one reply or failure to the consumer within the timeout. */
-    void request(Message message, long timeoutNanos, Consumer<Message> reply) {
-        boolean anyMember = message instanceof Message.Query query
+    void request(FrameBody message, long timeoutNanos, Consumer<FrameBody> reply) {
+        boolean anyMember = message instanceof FrameBody.Query query
                 && (query.level() instanceof ReadLevel.Local || query.level() instanceof ReadLevel.BoundedStale);
         long now = System.nanoTime();
-        Endpoint best = null;
+        ServerLink best = null;
         long bestRank = Long.MAX_VALUE;
-        for (Endpoint each : endpoints.values()) {
+        for (ServerLink each : endpoints.values()) {
             long rank = each.avoidedNanos(now) + (anyMember ? 0 : distanceToLeader(each));
             if (each.isConnected() && rank < bestRank) {
                 best = each;
@@ -67,14 +67,14 @@ final class Router {
             }
         }
         if (best == null) {
-            reply.accept(new Message.Failure(FailureKind.UNAVAILABLE, unreachable()));
+            reply.accept(new FrameBody.Failure(FailureKind.UNAVAILABLE, unreachable()));
         } else {
             best.request(message, timeoutNanos, reply);
         }
     }
 
     /** Returns 0 for the leader, 1 for a member that can forward to it, and 2 for others. */
-    private int distanceToLeader(Endpoint endpoint) {
+    private int distanceToLeader(ServerLink endpoint) {
         if (endpoint.view().leader().isNone() || endpoint.view().term() < newest.term()) {
             return 2;
         }
@@ -82,21 +82,21 @@ final class Router {
     }
 
     private void changed() {
-        List<Endpoint> all = List.copyOf(endpoints.values());
+        List<ServerLink> all = List.copyOf(endpoints.values());
         long previousTerm = newest.term();
         newest = all.stream()
-                .map(Endpoint::view)
+                .map(ServerLink::view)
                 .filter(view -> !view.leader().isNone())
-                .max(Comparator.comparingLong(Message.View::term))
-                .orElse(Message.View.EMPTY);
-        problems = all.stream().map(Endpoint::problem).collect(Collectors.joining("; "));
-        if (all.stream().anyMatch(Endpoint::isConnected)) {
+                .max(Comparator.comparingLong(FrameBody.View::term))
+                .orElse(FrameBody.View.EMPTY);
+        problems = all.stream().map(ServerLink::problem).collect(Collectors.joining("; "));
+        if (all.stream().anyMatch(ServerLink::isConnected)) {
             updateEndpoints();
             firstContact.complete(true);
-        } else if (all.stream().allMatch(Endpoint::hasFailedToConnect)) {
+        } else if (all.stream().allMatch(ServerLink::hasFailedToConnect)) {
             firstContact.complete(false);
         }
-        for (Endpoint each : all) {
+        for (ServerLink each : all) {
             // The previous leader may hang. Its requests would otherwise wait for their timeout.
             if (newest.term() > previousTerm && each.view().term() < newest.term()) {
                 each.abandonRequests("No reply before node " + newest.leader() + " became the leader");
@@ -110,7 +110,7 @@ final class Router {
                         configured.stream(),
                         endpoints.values().stream().flatMap(each -> each.view().addresses().stream()))
                 .distinct()
-                .limit(configured.size() + (long) Message.View.MAX_ADDRESSES)
+                .limit(configured.size() + (long) FrameBody.View.MAX_ADDRESSES)
                 .toList();
         for (String address : List.copyOf(endpoints.keySet())) {
             // Only a member that knows the leader and advertises addresses shows that others are obsolete.
@@ -119,8 +119,9 @@ final class Router {
             }
         }
         for (String address : wanted) {
-            if (!endpoints.containsKey(address) && endpoints.size() < configured.size() + Message.View.MAX_ADDRESSES) {
-                Endpoint added = new Endpoint(address, client, this::changed);
+            if (!endpoints.containsKey(address)
+                    && endpoints.size() < configured.size() + FrameBody.View.MAX_ADDRESSES) {
+                ServerLink added = new ServerLink(address, client, this::changed);
                 endpoints.put(address, added);
                 added.connect();
             }
@@ -128,6 +129,6 @@ final class Router {
     }
 
     void close() {
-        endpoints.values().forEach(Endpoint::close);
+        endpoints.values().forEach(ServerLink::close);
     }
 }

@@ -2,8 +2,8 @@ package io.jangada.remote;
 
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FailureKind;
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameType;
-import io.jangada.remote.wire.Message;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,7 +17,7 @@ final class ServerConnection extends Connection {
     private final ServerContext server;
     private final MemoryBudget.Share memory;
     private boolean welcomed;
-    private Message.@Nullable View sentView;
+    private FrameBody.@Nullable View sentView;
 
     /** The memory reserved for the request that is arriving. */
     private long arrivingBytes;
@@ -53,8 +53,8 @@ final class ServerConnection extends Connection {
         int bytes = type.payloadBytes(bodyBytes);
         int limit = server.limits.maxMessageBytes();
         if (bytes > limit) {
-            String reason = Arguments.tooLarge("request", bytes, "server", limit);
-            send(request, new Message.Failure(FailureKind.TOO_LARGE, reason));
+            String reason = RemoteArguments.tooLarge("request", bytes, "server", limit);
+            send(request, new FrameBody.Failure(FailureKind.TOO_LARGE, reason));
             return false;
         }
         if (!memory.reserve(MemoryBudget.costOf(bytes))) {
@@ -66,20 +66,20 @@ final class ServerConnection extends Connection {
     }
 
     @Override
-    void handle(long request, Message message) throws ProtocolException {
-        if (message instanceof Message.Command command) {
+    void handle(long request, FrameBody message) throws ProtocolException {
+        if (message instanceof FrameBody.Command command) {
             // If the result does not fit into memory, the command has still taken effect. A retry gets its result.
             replyLater(request, server.requests.propose(command), FailureKind.UNKNOWN);
-        } else if (message instanceof Message.Query query) {
+        } else if (message instanceof FrameBody.Query query) {
             replyLater(request, server.requests.read(query), FailureKind.OVERLOADED);
-        } else if (message instanceof Message.Hello hello) {
+        } else if (message instanceof FrameBody.Hello hello) {
             greet(hello);
         } else {
-            send(0, new Message.Ping());
+            send(0, new FrameBody.Ping());
         }
     }
 
-    private void greet(Message.Hello hello) {
+    private void greet(FrameBody.Hello hello) {
         if (hello.lowestVersion() > FrameType.VERSION || hello.highestVersion() < FrameType.VERSION) {
             refuse("the server speaks version " + FrameType.VERSION + " of the protocol, and the client "
                     + hello.lowestVersion() + " to " + hello.highestVersion() + ". Update the older program");
@@ -90,23 +90,23 @@ final class ServerConnection extends Connection {
             welcomed = true;
             NodeId self = server.requests.node().status().raft().self();
             int idleMillis = (int) server.limits.idleTimeout().toMillis();
-            send(0, new Message.Welcome(FrameType.VERSION, self, idleMillis));
+            send(0, new FrameBody.Welcome(FrameType.VERSION, self, idleMillis));
             sendView();
         }
     }
 
     private void refuse(String reason) {
-        send(0, new Message.Refusal(reason));
+        send(0, new FrameBody.Refusal(reason));
         end(reason);
     }
 
     /** Sends a reply when it is ready. The memory stays reserved until then, even if the connection ends. */
-    private void replyLater(long request, CompletableFuture<Message> future, FailureKind withoutMemory) {
+    private void replyLater(long request, CompletableFuture<FrameBody> future, FailureKind withoutMemory) {
         long requestBytes = arrivingBytes;
         arrivingBytes = 0;
         Future<?> unused = future.thenAccept(reply -> {
             long replyBytes = MemoryBudget.costOf(
-                    reply instanceof Message.Result result ? result.payload().bytes().length : 0);
+                    reply instanceof FrameBody.Result result ? result.payload().bytes().length : 0);
             if (memory.reserve(replyBytes - requestBytes)) {
                 reply(request, reply, replyBytes);
             } else {
@@ -115,14 +115,14 @@ final class ServerConnection extends Connection {
         });
     }
 
-    private void reply(long request, Message reply, long reservedBytes) {
+    private void reply(long request, FrameBody reply, long reservedBytes) {
         Network.runUnlessClosed(channel.eventLoop(), () -> {
             ChannelFuture unused = write(request, reply).addListener(sent -> memory.release(reservedBytes));
         });
     }
 
-    private Message noMemory(FailureKind kind) {
-        return new Message.Failure(
+    private FrameBody noMemory(FailureKind kind) {
+        return new FrameBody.Failure(
                 kind,
                 "Requests and results exceed maxPendingBytes (" + server.limits.maxPendingBytes()
                         + "), or a quarter of it for this client. Send fewer at a time, or raise the limit");
@@ -130,7 +130,7 @@ final class ServerConnection extends Connection {
 
     /** Sends the current view, unless the client has it or does not read. */
     void sendView() {
-        Message.View view = server.view();
+        FrameBody.View view = server.view();
         if (welcomed && channel.isWritable() && !view.equals(sentView)) {
             sentView = view;
             send(0, view);

@@ -6,7 +6,7 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.remote.wire.Message;
+import io.jangada.remote.wire.FrameBody;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ final class ServerContext {
     final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
 
     private final BiFunction<NodeId, MemberInfo, @Nullable String> addresses;
-    private volatile Message.View view = Message.View.EMPTY;
+    private volatile FrameBody.View view = FrameBody.View.EMPTY;
     private long nextWarningNanos = System.nanoTime();
 
     ServerContext(
@@ -50,7 +50,7 @@ final class ServerContext {
         return connections.size() < limits.maxConnections() && connections.add(connection);
     }
 
-    Message.View view() {
+    FrameBody.View view() {
         return view;
     }
 
@@ -60,7 +60,7 @@ final class ServerContext {
                 && !status.removed()
                 && status.rejectedBy().isNone();
         RaftStatus raft = status.raft();
-        view = new Message.View(
+        view = new FrameBody.View(
                 raft.term(), serves ? raft.leader() : NodeId.NONE, addressesOf(raft.currentMembership()));
         connections.forEach(each -> Network.runUnlessClosed(each.channel.eventLoop(), each::sendView));
     }
@@ -70,8 +70,8 @@ final class ServerContext {
         for (NodeId member : membership.members()) {
             try {
                 String address = addresses.apply(member, membership.infoOf(member));
-                if (address != null && found.size() < Message.View.MAX_ADDRESSES) {
-                    Arguments.address(address);
+                if (address != null && found.size() < FrameBody.View.MAX_ADDRESSES) {
+                    RemoteArguments.address(address);
                     found.add(address);
                 }
             } catch (RuntimeException e) {

@@ -2,10 +2,10 @@ package io.jangada.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameReader;
 import io.jangada.remote.wire.FrameType;
 import io.jangada.remote.wire.FrameWriter;
-import io.jangada.remote.wire.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class RawClient implements AutoCloseable, FrameReader.Receiver {
     private final Socket socket = new Socket();
     private final FrameReader reader = new FrameReader();
-    private final List<Message> received = new ArrayList<>();
+    private final List<FrameBody> received = new ArrayList<>();
 
     RawClient(InetSocketAddress server) throws IOException {
         socket.setSoTimeout(60_000);
@@ -30,13 +30,13 @@ final class RawClient implements AutoCloseable, FrameReader.Receiver {
     }
 
     RawClient greet() throws IOException {
-        assertThat(ask(new Message.Hello(1, 9, "default")))
-                .isInstanceOfSatisfying(Message.Welcome.class, welcome -> assertThat(welcome.version())
+        assertThat(ask(new FrameBody.Hello(1, 9, "default")))
+                .isInstanceOfSatisfying(FrameBody.Welcome.class, welcome -> assertThat(welcome.version())
                         .isOne());
         return this;
     }
 
-    static ByteBuf frame(Message message) {
+    static ByteBuf frame(FrameBody message) {
         return FrameWriter.frame(Unpooled.buffer(), 1, message);
     }
 
@@ -45,14 +45,14 @@ final class RawClient implements AutoCloseable, FrameReader.Receiver {
     }
 
     @Nullable
-    Message ask(Message message) throws IOException {
+    FrameBody ask(FrameBody message) throws IOException {
         write(frame(message));
         return next();
     }
 
     /** Returns the next message except views, or null at the end of the connection. */
     @Nullable
-    Message next() throws IOException {
+    FrameBody next() throws IOException {
         byte[] bytes = new byte[1 << 16];
         while (received.isEmpty()) {
             int count = socket.getInputStream().read(bytes);
@@ -76,7 +76,7 @@ final class RawClient implements AutoCloseable, FrameReader.Receiver {
     }
 
     @Override
-    public void receive(long request, Message message) {
+    public void receive(long request, FrameBody message) {
         received.add(message);
     }
 

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameWriter;
-import io.jangada.remote.wire.Message;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionLimits;
@@ -45,18 +45,18 @@ class RemoteServerTest {
         return group.serve(group.serverOf(1).limits(limits));
     }
 
-    private static Message command(byte[] bytes) {
-        return new Message.Command(60_000, new Payload(bytes));
+    private static FrameBody command(byte[] bytes) {
+        return new FrameBody.Command(60_000, new Payload(bytes));
     }
 
-    private static Message query(String text) {
-        return new Message.Query(ReadLevel.LOCAL, new Payload(bytes(text)));
+    private static FrameBody query(String text) {
+        return new FrameBody.Query(ReadLevel.LOCAL, new Payload(bytes(text)));
     }
 
     @Test
     void aClientWithoutACommonVersionIsRefused() throws Exception {
         RawClient client = raw(group.serve(1));
-        assertThat(client.ask(new Message.Hello(2, 3, "default"))).asString().contains("version 1", "2 to 3");
+        assertThat(client.ask(new FrameBody.Hello(2, 3, "default"))).asString().contains("version 1", "2 to 3");
         assertThat(client.next()).isNull();
     }
 
@@ -67,7 +67,7 @@ class RemoteServerTest {
         assertThat(raw(server).greet().ask(command(bytes("not a command")))).isNull();
         assertThat(raw(server).greet().ask(command(SessionCommand.setLimits(SessionLimits.DEFAULT, 1))))
                 .isNull();
-        assertThat(raw(server).greet().ask(Message.View.EMPTY)).isNull();
+        assertThat(raw(server).greet().ask(FrameBody.View.EMPTY)).isNull();
         group.cluster.verify(machine -> assertThat(machine.logTimeMillis()).isZero());
     }
 

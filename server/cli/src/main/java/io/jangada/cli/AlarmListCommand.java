@@ -7,7 +7,7 @@ import io.jangada.etcd.rpc.AlarmMember;
 import io.jangada.etcd.rpc.AlarmRequest;
 import io.jangada.etcd.rpc.AlarmResponse;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -35,8 +35,8 @@ final class AlarmListCommand extends ClientCommand {
         Set<AlarmMember> alarms = new LinkedHashSet<>();
         List<String> unreachable = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        List<Endpoint> endpoints = endpoints();
-        for (Endpoint endpoint : endpoints) {
+        List<ServerEndpoint> endpoints = endpoints();
+        for (ServerEndpoint endpoint : endpoints) {
             try {
                 AlarmResponse response = endpoint.maintenance().alarm(AlarmRequest.getDefaultInstance());
                 answer.setHeader(response.getHeader());

@@ -5,7 +5,7 @@ import io.jangada.cli.client.ClusterClient;
 import io.jangada.cli.client.StreamClient;
 import io.jangada.cli.dev.DevLayout;
 import io.jangada.cli.output.OutputFormat;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.client.ServerTrust;
 import io.jangada.server.client.UserLogin;
 import io.jangada.server.command.VersionText;
@@ -74,15 +74,15 @@ abstract class ClientCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     /** Returns the endpoints to try, at least one. */
-    final List<Endpoint> endpoints() {
+    final List<ServerEndpoint> endpoints() {
         requireAtLeastOne("--timeout", timeoutMillis);
         UserLogin login = login();
-        List<Endpoint> parsed = new ArrayList<>();
+        List<ServerEndpoint> parsed = new ArrayList<>();
         List<String> texts = endpoints.isEmpty() ? defaultEndpoints() : endpoints;
         ServerTrust trust = tls.trust(texts);
         for (String endpoint : texts) {
             try {
-                Endpoint server = Endpoint.parse(endpoint.strip(), trust, Duration.ofMillis(timeoutMillis));
+                ServerEndpoint server = ServerEndpoint.parse(endpoint.strip(), trust, Duration.ofMillis(timeoutMillis));
                 parsed.add(login == null ? server : server.as(login));
             } catch (IllegalArgumentException e) {
                 throw new ConfigException("Cannot use --endpoints: " + e.getMessage() + ".");

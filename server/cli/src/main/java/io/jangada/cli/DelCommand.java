@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 @Command(name = "del", description = "Deletes a key or a range, and prints the number of deleted keys.")
 final class DelCommand extends ClientCommand {
     @Mixin
-    private KeyRange range = new KeyRange();
+    private KeyOptions range = new KeyOptions();
 
     @Option(names = "--prev-kv", description = "Print the deleted keys and values.")
     private boolean prevKv;

@@ -6,7 +6,7 @@ import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.ProcessExit;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigException;
-import io.jangada.server.run.StartException;
+import io.jangada.server.config.StartException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
                         + " key.")
 final class GetCommand extends ClientCommand {
     @Mixin
-    private KeyRange range = new KeyRange();
+    private KeyOptions range = new KeyOptions();
 
     @Option(names = "--limit", paramLabel = "N", description = "Read at most N keys.")
     private long limit;

@@ -2,7 +2,7 @@ package io.jangada.cli;
 
 import io.jangada.cli.output.LogReport;
 import io.jangada.server.command.ExitCode;
-import io.jangada.server.run.StartException;
+import io.jangada.server.config.StartException;
 import io.jangada.storage.LogInspection;
 import io.jangada.storage.LogInspection.SegmentLine;
 import io.jangada.storage.LogInspection.SnapshotLine;

@@ -1,13 +1,13 @@
 package io.jangada.cli;
 
-import io.jangada.server.backup.BackupFile;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.SettingFlags;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
-import io.jangada.server.run.Restoration;
+import io.jangada.server.data.BackupFile;
+import io.jangada.server.data.Restoration;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;

@@ -8,11 +8,11 @@ import io.jangada.cli.client.ClientException;
 import io.jangada.cli.output.BackupReport;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
-import io.jangada.server.backup.BackupFile;
-import io.jangada.server.backup.BackupInfo;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
+import io.jangada.server.data.BackupFile;
+import io.jangada.server.data.BackupInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class SnapshotSaveCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    private BackupInfo save(Endpoint endpoint) {
+    private BackupInfo save(ServerEndpoint endpoint) {
         try {
             return new BackupFile(file).save(() -> BackupStream.open(endpoint), overwrite);
         } catch (IOException e) {
@@ -69,10 +69,10 @@ final class SnapshotSaveCommand extends ClientCommand {
     }
 
     /** Returns the first server that answers a read. A linearizable read proves that it has applied earlier writes. */
-    private Endpoint endpoint() {
+    private ServerEndpoint endpoint() {
         List<String> problems = new ArrayList<>();
         boolean reached = false;
-        for (Endpoint endpoint : endpoints()) {
+        for (ServerEndpoint endpoint : endpoints()) {
             try {
                 RangeResponse unused = endpoint.kv()
                         .range(RangeRequest.newBuilder()

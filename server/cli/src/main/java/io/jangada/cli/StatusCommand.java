@@ -10,7 +10,7 @@ import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.config.HttpUrl;
 import java.util.LinkedHashMap;
@@ -37,8 +37,8 @@ final class StatusCommand extends ClientCommand {
         Map<String, StatusResponse> answers = new LinkedHashMap<>();
         Map<String, StateResponse> states = new LinkedHashMap<>();
         Map<String, String> problems = new LinkedHashMap<>();
-        List<Endpoint> endpoints = endpoints();
-        for (Endpoint endpoint : endpoints) {
+        List<ServerEndpoint> endpoints = endpoints();
+        for (ServerEndpoint endpoint : endpoints) {
             String address = endpoint.toString();
             try {
                 answers.put(address, endpoint.maintenance().status(StatusRequest.getDefaultInstance()));
@@ -63,7 +63,8 @@ final class StatusCommand extends ClientCommand {
             out().println(JsonOutput.statuses(answers, states));
             problems.forEach((address, problem) -> err().println(address + ": " + problem));
         } else {
-            List<String> addresses = endpoints.stream().map(Endpoint::toString).toList();
+            List<String> addresses =
+                    endpoints.stream().map(ServerEndpoint::toString).toList();
             StatusTable.endpoints(addresses, answers, states, problems).lines().forEach(out()::println);
             states.values().stream()
                     .filter(state -> state.getLeader() == state.getHeader().getMemberId())

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         })
 final class WatchCommand extends ClientCommand {
     @Mixin
-    private KeyRange range = new KeyRange();
+    private KeyOptions range = new KeyOptions();
 
     @Option(
             names = "--rev",

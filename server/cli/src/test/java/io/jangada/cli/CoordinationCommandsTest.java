@@ -7,7 +7,7 @@ import io.jangada.etcd.rpc.AlarmResponse;
 import io.jangada.etcd.rpc.AlarmType;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.CompactionResponse;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +54,7 @@ class CoordinationCommandsTest {
             assertThat(watching.err.toString()).contains("continuing as soon as a server answers");
             assertThat(code).isNotDone();
 
-            CompactionResponse unused = Endpoint.parse(cluster.endpoint(1), Duration.ofSeconds(5))
+            CompactionResponse unused = ServerEndpoint.parse(cluster.endpoint(1), Duration.ofSeconds(5))
                     .kv()
                     .compact(CompactionRequest.newBuilder().setRevision(4).build());
             assertThat(other.run("watch", rest, "a/1", "--rev=2")).isEqualTo(ExitCode.FAILED);
@@ -80,7 +80,7 @@ class CoordinationCommandsTest {
     }
 
     private static void alarmsAreDisarmed(String endpoint) {
-        Endpoint server = Endpoint.parse(endpoint, Duration.ofSeconds(5));
+        ServerEndpoint server = ServerEndpoint.parse(endpoint, Duration.ofSeconds(5));
         for (AlarmType type : List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)) {
             AlarmResponse raised = server.maintenance()
                     .alarm(AlarmRequest.newBuilder()

@@ -1,10 +1,10 @@
 package io.jangada.cli;
 
+import io.jangada.server.JangadaServer;
+import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
-import io.jangada.server.run.JangadaServer;
-import io.jangada.server.run.ServerEvents;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

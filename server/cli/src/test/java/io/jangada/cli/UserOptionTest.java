@@ -10,7 +10,7 @@ import io.jangada.etcd.rpc.AuthRoleAddRequest;
 import io.jangada.etcd.rpc.AuthRoleGrantPermissionRequest;
 import io.jangada.etcd.rpc.AuthUserAddRequest;
 import io.jangada.etcd.rpc.AuthUserGrantRoleRequest;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class UserOptionTest {
     /** Adds root with all permissions, and alice with those for keys that start with a. */
     private static void addUsers(String endpoint) {
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(
-                Endpoint.parse(endpoint, Duration.ofSeconds(20)).kv().getChannel());
+                ServerEndpoint.parse(endpoint, Duration.ofSeconds(20)).kv().getChannel());
         auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("a").build());
         auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                 .setName("a")

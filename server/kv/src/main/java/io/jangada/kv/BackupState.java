@@ -1,7 +1,7 @@
 package io.jangada.kv;
 
 import io.jangada.api.StateSnapshot;
-import io.jangada.kv.mvcc.SnapshotWriter;
+import io.jangada.kv.mvcc.StateWriter;
 import io.jangada.kv.mvcc.View;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +33,7 @@ public final class BackupState implements StateSnapshot {
 
     @Override
     public void writeTo(OutputStream out) throws IOException {
-        SnapshotWriter.writeBackup(view, out);
+        StateWriter.writeBackup(view, out);
     }
 
     @Override

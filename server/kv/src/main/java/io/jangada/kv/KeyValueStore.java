@@ -26,7 +26,7 @@ import io.jangada.kv.mvcc.DiskPressure;
 import io.jangada.kv.mvcc.LeaseTable;
 import io.jangada.kv.mvcc.Meta;
 import io.jangada.kv.mvcc.RangeRead;
-import io.jangada.kv.mvcc.SnapshotReader;
+import io.jangada.kv.mvcc.StateReader;
 import io.jangada.kv.mvcc.Transaction;
 import io.jangada.kv.mvcc.View;
 import io.jangada.kv.mvcc.ViewScan;
@@ -257,7 +257,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     @Override
     public synchronized void restore(long index, long term, InputStream state) throws IOException {
-        replace(index, term, old -> old.replaceBy(fresh -> SnapshotReader.read(state, index, term, fresh)));
+        replace(index, term, old -> old.replaceBy(fresh -> StateReader.read(state, index, term, fresh)));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.jangada.kv;
 
 import io.jangada.kv.mvcc.Meta;
-import io.jangada.kv.mvcc.SnapshotReader;
+import io.jangada.kv.mvcc.StateReader;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -22,7 +22,7 @@ public record StateSummary(long appliedIndex, long appliedTerm, long revision, l
      * @throws IOException if the stream is not a valid snapshot; the message says why
      */
     public static StateSummary read(InputStream state) throws IOException {
-        SnapshotReader.Contents contents = SnapshotReader.check(state);
+        StateReader.Contents contents = StateReader.check(state);
         Meta meta = contents.meta();
         return new StateSummary(
                 meta.appliedIndex(), meta.appliedTerm(), meta.revision(), meta.compactRevision(), contents.keys());

@@ -4,7 +4,7 @@ import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import io.jangada.kv.engine.Engine;
 import io.jangada.kv.mvcc.Meta;
-import io.jangada.kv.mvcc.SnapshotWriter;
+import io.jangada.kv.mvcc.StateWriter;
 import io.jangada.kv.mvcc.View;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -58,7 +58,7 @@ final class StoreSnapshot implements StateSnapshot {
             throw new IllegalStateException("this snapshot is closed or has returned its files, so it has no stream");
         }
         engine.flush();
-        SnapshotWriter.write(state, out);
+        StateWriter.write(state, out);
     }
 
     @Override

@@ -17,7 +17,7 @@ final class Cluster implements AutoCloseable {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<MeasuredProcess> nodes = new ArrayList<>();
     private long commandBytes;
 
     private Cluster() {}
@@ -33,7 +33,7 @@ final class Cluster implements AutoCloseable {
         try {
             List<Integer> ports = FreePorts.take(members);
             for (int number = 1; number <= members; number++) {
-                cluster.nodes.add(NodeProcess.start(command, number, folder, ports));
+                cluster.nodes.add(MeasuredProcess.start(command, number, folder, ports));
             }
             cluster.leader();
             return cluster;
@@ -49,7 +49,7 @@ final class Cluster implements AutoCloseable {
 
     /** Executes a load in the process of the leader. */
     Load.Result run(Load load) throws IOException {
-        NodeProcess leader = leader();
+        MeasuredProcess leader = leader();
         Load.Result result = Load.Result.of(leader.ask("load " + load));
         commandBytes += result.operations() * load.bytes();
         return result;
@@ -64,7 +64,7 @@ final class Cluster implements AutoCloseable {
     private RuntimeWork runtimeWork() throws IOException {
         long allocatedBytes = 0;
         long compilerMillis = 0;
-        for (NodeProcess node : nodes) {
+        for (MeasuredProcess node : nodes) {
             allocatedBytes += node.number("allocated");
             compilerMillis += node.number("compiler");
         }
@@ -89,7 +89,7 @@ final class Cluster implements AutoCloseable {
     }
 
     Processes processes() {
-        return new Processes(nodes.stream().map(NodeProcess::handle).toList());
+        return new Processes(nodes.stream().map(MeasuredProcess::handle).toList());
     }
 
     /**
@@ -102,7 +102,7 @@ final class Cluster implements AutoCloseable {
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < LIMIT_NANOS) {
             states.clear();
-            for (NodeProcess node : nodes) {
+            for (MeasuredProcess node : nodes) {
                 states.add(node.ask("state"));
             }
             if (states.stream().distinct().count() == 1) {
@@ -116,24 +116,24 @@ final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            for (NodeProcess node : nodes) {
+            for (MeasuredProcess node : nodes) {
                 node.close();
             }
         } finally {
-            nodes.forEach(NodeProcess::kill);
+            nodes.forEach(MeasuredProcess::kill);
         }
     }
 
-    List<NodeProcess> followers() throws IOException {
-        List<NodeProcess> followers = new ArrayList<>(nodes);
+    List<MeasuredProcess> followers() throws IOException {
+        List<MeasuredProcess> followers = new ArrayList<>(nodes);
         followers.remove(leader());
         return followers;
     }
 
-    NodeProcess leader() throws IOException {
+    MeasuredProcess leader() throws IOException {
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < LIMIT_NANOS) {
-            for (NodeProcess node : nodes) {
+            for (MeasuredProcess node : nodes) {
                 if (Boolean.parseBoolean(node.ask("leads"))) {
                     return node;
                 }

@@ -78,10 +78,10 @@ final class Disturbances {
 
     Table leaderChange() throws IOException, InterruptedException {
         setup.withCluster(Cluster.NODES, List.of(), cluster -> {
-            NodeProcess first = cluster.leader();
-            List<NodeProcess> followers = cluster.followers();
-            NodeProcess source = followers.get(0);
-            NodeProcess second = followers.get(1);
+            MeasuredProcess first = cluster.leader();
+            List<MeasuredProcess> followers = cluster.followers();
+            MeasuredProcess source = followers.get(0);
+            MeasuredProcess second = followers.get(1);
             // The warm-up has not forwarded commands.
             source.ask("load " + Load.closed(setup.outstanding(), LibraryRun.SMALL, (setup.warmUpSeconds() + 1) / 2));
             measureBefore(source);
@@ -104,7 +104,7 @@ final class Disturbances {
 
     private void disturb(List<String> properties, Disturbance disturbance) throws IOException, InterruptedException {
         setup.withCluster(Cluster.NODES, properties, cluster -> {
-            NodeProcess leader = cluster.leader();
+            MeasuredProcess leader = cluster.leader();
             measureBefore(leader);
             disturbance.run(leader, cluster.followers().get(0));
             cluster.requireEqualNodes();
@@ -112,19 +112,19 @@ final class Disturbances {
         });
     }
 
-    private void measureBefore(NodeProcess source) throws IOException, InterruptedException {
+    private void measureBefore(MeasuredProcess source) throws IOException, InterruptedException {
         // The warm-up has not used the code that repeats commands.
         run(source, this::sleep);
         measure("before", source, this::sleep);
     }
 
-    private Load.Result run(NodeProcess source, Phase phase) throws IOException, InterruptedException {
+    private Load.Result run(MeasuredProcess source, Phase phase) throws IOException, InterruptedException {
         source.ask("begin " + Load.closed(setup.outstanding(), LibraryRun.SMALL, Integer.MAX_VALUE));
         phase.run();
         return Load.Result.of(source.ask("end"));
     }
 
-    private void measure(String name, NodeProcess source, Phase phase) throws IOException, InterruptedException {
+    private void measure(String name, MeasuredProcess source, Phase phase) throws IOException, InterruptedException {
         long term = source.number("term");
         Load.Result result = run(source, phase);
         if (rows.isEmpty()) {
@@ -164,7 +164,7 @@ final class Disturbances {
     }
 
     private interface Disturbance {
-        void run(NodeProcess leader, NodeProcess follower) throws IOException, InterruptedException;
+        void run(MeasuredProcess leader, MeasuredProcess follower) throws IOException, InterruptedException;
     }
 
     /** An action during which the load runs. */

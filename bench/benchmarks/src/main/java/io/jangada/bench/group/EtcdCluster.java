@@ -92,8 +92,8 @@ final class EtcdCluster implements AutoCloseable {
         while (!client.isReady()) {
             for (int member = 0; member < MEMBERS; member++) {
                 if (!members.get(member).isAlive()) {
-                    throw new IOException(
-                            "a server has ended: " + NodeProcess.lastLines(folder.resolve("node-" + member + ".log")));
+                    throw new IOException("a server has ended: "
+                            + MeasuredProcess.lastLines(folder.resolve("node-" + member + ".log")));
                 }
             }
             if (System.nanoTime() - begin > LIMIT_NANOS) {

@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the requests of a {@link Scenario} in the process of a node. */
+/** Executes the requests of a {@link BenchScenario} in the process of a node. */
 final class NodeControl {
     /** The system property for a node that takes snapshots only on request, so that its log grows. */
     static final String LONG_LOG = "jangada.bench.longLog";
 
-    /** The system property for a node whose log is on a {@link SlowDisk}. */
+    /** The system property for a node whose log is on a {@link ScaledDisk}. */
     static final String SLOW_DISK = "jangada.bench.slowDisk";
 
     /** The length of a long log after a snapshot. */
@@ -51,7 +51,7 @@ final class NodeControl {
         }
         if (Boolean.getBoolean(SLOW_DISK)) {
             builder.logStore(owner -> SegmentedLog.open(
-                    new SlowDisk(RealDisk.open(Path.of(folder + "-log")), slowdown),
+                    new ScaledDisk(RealDisk.open(Path.of(folder + "-log")), slowdown),
                     new LogIdentity(owner.cluster(), owner.node()),
                     LogOptions.DEFAULT));
         }

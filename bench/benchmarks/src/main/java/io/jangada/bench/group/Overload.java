@@ -37,7 +37,7 @@ final class Overload {
 
     private static List<@Nullable Object> measure(Cluster cluster, int factor, int seconds) throws IOException {
         double peak = cluster.run(Load.closed(1_024, LibraryRun.SMALL, seconds)).perSecond();
-        NodeProcess leader = cluster.leader();
+        MeasuredProcess leader = cluster.leader();
         long term = leader.number("term");
         // Queues need time to fill, so the flood lasts longer than other loads.
         Load load = new Load(Integer.MAX_VALUE, LibraryRun.SMALL, 2 * seconds, (long) (factor * peak));

@@ -1,6 +1,6 @@
 package io.jangada.bench.group;
 
-import io.jangada.bench.BenchCommand;
+import io.jangada.bench.BenchOptions;
 import io.jangada.bench.report.HtmlReport;
 import io.jangada.bench.report.JsonReport;
 import io.jangada.bench.report.MarkdownReport;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A benchmark that starts nodes and writes a {@link Report}. */
-abstract class ReportCommand extends BenchCommand {
+abstract class ReportCommand extends BenchOptions {
     @Option(
             names = "--heap",
             paramLabel = "MIB",

@@ -22,7 +22,7 @@ public final class ScenarioBench extends ReportCommand {
     private static final int MIN_SIZE = 10_000;
 
     @Parameters(paramLabel = "SCENARIO", description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
-    private Set<Scenario> scenarios = EnumSet.allOf(Scenario.class);
+    private Set<BenchScenario> scenarios = EnumSet.allOf(BenchScenario.class);
 
     @Option(
             names = "--outstanding",
@@ -58,9 +58,9 @@ public final class ScenarioBench extends ReportCommand {
                 seconds(),
                 positive("--outstanding", outstanding),
                 size);
-        Map<Scenario, List<Table>> tables = new EnumMap<>(Scenario.class);
+        Map<BenchScenario, List<Table>> tables = new EnumMap<>(BenchScenario.class);
         for (int round = 1; round <= rounds(); round++) {
-            for (Scenario scenario : scenarios) {
+            for (BenchScenario scenario : scenarios) {
                 attempt(round, scenario.toString(), () -> {
                     Table table = scenario.run(setup);
                     tables.computeIfAbsent(scenario, unused -> new ArrayList<>())

@@ -60,7 +60,7 @@ final class Sweeps {
                     cluster.run(Load.counted(length - NodeControl.TRAILING_ENTRIES, TINY));
                 }
                 Measured measured = cluster.measure(Load.closed(CLIENTS, TINY, setup.seconds()));
-                NodeProcess follower = cluster.followers().get(0);
+                MeasuredProcess follower = cluster.followers().get(0);
                 double entries = (double) follower.number("entries");
                 double whole = restartSeconds(cluster, follower);
                 compact(cluster);
@@ -80,14 +80,14 @@ final class Sweeps {
     private static void compact(Cluster cluster) throws IOException {
         cluster.requireEqualNodes();
         cluster.leader().ask("snapshot 0");
-        for (NodeProcess follower : cluster.followers()) {
+        for (MeasuredProcess follower : cluster.followers()) {
             follower.ask("snapshot 0");
         }
         // The log is compacted after the snapshot is complete, and before later commands are durable.
         cluster.run(Load.counted(2, TINY));
     }
 
-    private static double restartSeconds(Cluster cluster, NodeProcess follower)
+    private static double restartSeconds(Cluster cluster, MeasuredProcess follower)
             throws IOException, InterruptedException {
         cluster.requireEqualNodes();
         long applied = follower.number("applied");

@@ -45,7 +45,8 @@ final class JRaftNode implements BenchedNode {
     @Override
     public String settings() {
         RaftOptions options = node.getOptions().getRaftOptions();
-        return "SOFAJRaft " + Versions.of(Node.class) + ", default options: log in RocksDB, sync=" + options.isSync()
+        return "SOFAJRaft " + LibraryVersions.of(Node.class) + ", default options: log in RocksDB, sync="
+                + options.isSync()
                 + ", applyBatch=" + options.getApplyBatch() + ", replicatorPipeline=" + options.isReplicatorPipeline()
                 + ", maxReplicatorInflightMsgs=" + options.getMaxReplicatorInflightMsgs() + ", disruptorBufferSize="
                 + options.getDisruptorBufferSize() + ", no snapshots";

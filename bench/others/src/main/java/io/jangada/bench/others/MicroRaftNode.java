@@ -55,7 +55,7 @@ final class MicroRaftNode implements BenchedNode {
     @Override
     public String settings() {
         RaftConfig config = node.getConfig();
-        return "MicroRaft " + Versions.of(RaftNode.class) + ", defaults with its SQLite store: batches of "
+        return "MicroRaft " + LibraryVersions.of(RaftNode.class) + ", defaults with its SQLite store: batches of "
                 + config.getAppendEntriesRequestBatchSize() + " entries, a snapshot after "
                 + config.getCommitCountToTakeSnapshot()
                 + " commands. It has no network; this benchmark adds a simple one"

@@ -70,7 +70,7 @@ final class RatisNode implements BenchedNode {
 
     @Override
     public String settings() {
-        return "Apache Ratis " + Versions.of(RaftServer.class) + ", defaults with gRPC: async-flush.enabled="
+        return "Apache Ratis " + LibraryVersions.of(RaftServer.class) + ", defaults with gRPC: async-flush.enabled="
                 + RaftServerConfigKeys.Log.asyncFlushEnabled(server.getProperties()) + ", unsafe-flush.enabled="
                 + RaftServerConfigKeys.Log.unsafeFlushEnabled(server.getProperties())
                 + ", no snapshots; but election timeouts of 1 to 2 s, because the defaults of 150 to 300 ms cause"

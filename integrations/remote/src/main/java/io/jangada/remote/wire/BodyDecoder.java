@@ -18,8 +18,8 @@ final class BodyDecoder {
 
     private BodyDecoder() {}
 
-    static Message decode(FrameType type, ByteBuffer in) throws ProtocolException {
-        Message message;
+    static FrameBody decode(FrameType type, ByteBuffer in) throws ProtocolException {
+        FrameBody message;
         try {
             message = fields(type, in);
         } catch (BufferUnderflowException e) {
@@ -31,19 +31,19 @@ final class BodyDecoder {
         return message;
     }
 
-    private static Message fields(FrameType type, ByteBuffer in) throws ProtocolException {
+    private static FrameBody fields(FrameType type, ByteBuffer in) throws ProtocolException {
         return switch (type) {
-            case HELLO -> new Message.Hello(unsigned(in), unsigned(in), text(in));
-            case PING -> new Message.Ping();
-            case COMMAND -> new Message.Command((int) positive("timeout", in.getInt()), rest(in));
-            case QUERY -> new Message.Query(level(in.get(), in.getLong()), rest(in));
+            case HELLO -> new FrameBody.Hello(unsigned(in), unsigned(in), text(in));
+            case PING -> new FrameBody.Ping();
+            case COMMAND -> new FrameBody.Command((int) positive("timeout", in.getInt()), rest(in));
+            case QUERY -> new FrameBody.Query(level(in.get(), in.getLong()), rest(in));
             case WELCOME ->
-                new Message.Welcome(unsigned(in), new NodeId(in.getLong()), (int) positive("timeout", in.getInt()));
-            case REFUSAL -> new Message.Refusal(text(in));
-            case VIEW -> new Message.View(in.getLong(), new NodeId(in.getLong()), addresses(in));
-            case RESULT -> new Message.Result(rest(in));
-            case SESSION -> new Message.SessionStatus(session(in.get(), in.getLong(), in.getLong()));
-            case FAILURE -> new Message.Failure(FailureKind.ofCode(in.get()), text(in));
+                new FrameBody.Welcome(unsigned(in), new NodeId(in.getLong()), (int) positive("timeout", in.getInt()));
+            case REFUSAL -> new FrameBody.Refusal(text(in));
+            case VIEW -> new FrameBody.View(in.getLong(), new NodeId(in.getLong()), addresses(in));
+            case RESULT -> new FrameBody.Result(rest(in));
+            case SESSION -> new FrameBody.SessionStatus(session(in.get(), in.getLong(), in.getLong()));
+            case FAILURE -> new FrameBody.Failure(FailureKind.ofCode(in.get()), text(in));
         };
     }
 
@@ -57,7 +57,7 @@ final class BodyDecoder {
         };
     }
 
-    private static SessionReply<Message> session(int code, long id, long timeToLiveMillis) throws ProtocolException {
+    private static SessionReply<FrameBody> session(int code, long id, long timeToLiveMillis) throws ProtocolException {
         return switch (code) {
             case 0 -> new SessionReply.Opened<>(positive("session", id), positive("time to live", timeToLiveMillis));
             case 1 -> new SessionReply.Alive<>();

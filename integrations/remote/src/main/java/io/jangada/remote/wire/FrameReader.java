@@ -16,7 +16,7 @@ public final class FrameReader {
         boolean admit(FrameType type, long request, int bodyBytes) throws ProtocolException;
 
         /** Handles the frame that was admitted last. */
-        void receive(long request, Message message) throws ProtocolException;
+        void receive(long request, FrameBody message) throws ProtocolException;
     }
 
     private enum Part {

@@ -22,42 +22,42 @@ public final class FrameWriter {
     }
 
     /** Appends a frame, and returns the buffer. */
-    public static ByteBuf frame(ByteBuf out, long request, Message message) {
+    public static ByteBuf frame(ByteBuf out, long request, FrameBody message) {
         int start = out.writerIndex();
         int body = out.writeByte(0).writeLong(request).writeInt(0).writerIndex();
         FrameType type = body(out, message);
         return out.setByte(start, type.code).setInt(body - Integer.BYTES, out.writerIndex() - body);
     }
 
-    private static FrameType body(ByteBuf out, Message message) {
-        if (message instanceof Message.Command command) {
+    private static FrameType body(ByteBuf out, FrameBody message) {
+        if (message instanceof FrameBody.Command command) {
             out.writeInt(command.timeoutMillis()).writeBytes(command.payload().bytes());
             return FrameType.COMMAND;
-        } else if (message instanceof Message.Result result) {
+        } else if (message instanceof FrameBody.Result result) {
             out.writeBytes(result.payload().bytes());
             return FrameType.RESULT;
-        } else if (message instanceof Message.Query query) {
+        } else if (message instanceof FrameBody.Query query) {
             level(out, query.level());
             out.writeBytes(query.payload().bytes());
             return FrameType.QUERY;
-        } else if (message instanceof Message.SessionStatus status) {
+        } else if (message instanceof FrameBody.SessionStatus status) {
             session(out, status.reply());
             return FrameType.SESSION;
-        } else if (message instanceof Message.Failure failure) {
+        } else if (message instanceof FrameBody.Failure failure) {
             text(out.writeByte(failure.kind().code), failure.reason());
             return FrameType.FAILURE;
-        } else if (message instanceof Message.View view) {
+        } else if (message instanceof FrameBody.View view) {
             out.writeLong(view.term()).writeLong(view.leader().value());
             out.writeByte(view.addresses().size());
             view.addresses().forEach(address -> text(out, address));
             return FrameType.VIEW;
-        } else if (message instanceof Message.Hello hello) {
+        } else if (message instanceof FrameBody.Hello hello) {
             text(out.writeByte(hello.lowestVersion()).writeByte(hello.highestVersion()), hello.group());
             return FrameType.HELLO;
-        } else if (message instanceof Message.Welcome welcome) {
+        } else if (message instanceof FrameBody.Welcome welcome) {
             out.writeByte(welcome.version()).writeLong(welcome.node().value()).writeInt(welcome.idleTimeoutMillis());
             return FrameType.WELCOME;
-        } else if (message instanceof Message.Refusal refusal) {
+        } else if (message instanceof FrameBody.Refusal refusal) {
             text(out, refusal.reason());
             return FrameType.REFUSAL;
         }
@@ -75,13 +75,14 @@ public final class FrameWriter {
         }
     }
 
-    private static void session(ByteBuf out, SessionReply<Message> reply) {
-        if (reply instanceof SessionReply.Opened<Message> opened) {
+    private static void session(ByteBuf out, SessionReply<FrameBody> reply) {
+        if (reply instanceof SessionReply.Opened<FrameBody> opened) {
             out.writeByte(0).writeLong(opened.sessionId()).writeLong(opened.timeToLiveMillis());
-        } else if (reply instanceof SessionReply.Expired<Message> expired) {
+        } else if (reply instanceof SessionReply.Expired<FrameBody> expired) {
             out.writeByte(3).writeLong(expired.sessionId()).writeLong(0);
         } else {
-            out.writeByte(reply instanceof SessionReply.Alive<Message> ? 1 : 2).writeZero(2 * Long.BYTES);
+            out.writeByte(reply instanceof SessionReply.Alive<FrameBody> ? 1 : 2)
+                    .writeZero(2 * Long.BYTES);
         }
     }
 

@@ -26,28 +26,29 @@ class FramesTest {
     private static final Payload AB = new Payload(new byte[] {(byte) 0xab});
 
     /** The type and the body of each message in version 1. Released programs depend on these bytes. */
-    private static final List<Map.Entry<Message, String>> GOLDEN = List.of(
-            Map.entry(new Message.Hello(1, 2, "g"), "01 01 02 000167"),
-            Map.entry(new Message.Ping(), "02"),
-            Map.entry(new Message.Command(5, AB), "03 00000005 ab"),
-            Map.entry(new Message.Query(ReadLevel.LINEARIZABLE, AB), "04 00 0000000000000000 ab"),
-            Map.entry(new Message.Query(ReadLevel.LEASE, AB), "04 01 0000000000000000 ab"),
-            Map.entry(new Message.Query(ReadLevel.LOCAL, AB), "04 02 0000000000000000 ab"),
-            Map.entry(new Message.Query(ReadLevel.boundedStale(Duration.ofNanos(9)), AB), "04 03 0000000000000009 ab"),
-            Map.entry(new Message.Welcome(1, NodeId.of(2), 3), "05 01 0000000000000002 00000003"),
-            Map.entry(new Message.Refusal("g"), "06 000167"),
+    private static final List<Map.Entry<FrameBody, String>> GOLDEN = List.of(
+            Map.entry(new FrameBody.Hello(1, 2, "g"), "01 01 02 000167"),
+            Map.entry(new FrameBody.Ping(), "02"),
+            Map.entry(new FrameBody.Command(5, AB), "03 00000005 ab"),
+            Map.entry(new FrameBody.Query(ReadLevel.LINEARIZABLE, AB), "04 00 0000000000000000 ab"),
+            Map.entry(new FrameBody.Query(ReadLevel.LEASE, AB), "04 01 0000000000000000 ab"),
+            Map.entry(new FrameBody.Query(ReadLevel.LOCAL, AB), "04 02 0000000000000000 ab"),
             Map.entry(
-                    new Message.View(1, NodeId.of(2), List.of("g:1")),
+                    new FrameBody.Query(ReadLevel.boundedStale(Duration.ofNanos(9)), AB), "04 03 0000000000000009 ab"),
+            Map.entry(new FrameBody.Welcome(1, NodeId.of(2), 3), "05 01 0000000000000002 00000003"),
+            Map.entry(new FrameBody.Refusal("g"), "06 000167"),
+            Map.entry(
+                    new FrameBody.View(1, NodeId.of(2), List.of("g:1")),
                     "07 0000000000000001 0000000000000002 01 0003673a31"),
-            Map.entry(new Message.Result(AB), "08 ab"),
+            Map.entry(new FrameBody.Result(AB), "08 ab"),
             Map.entry(session(new SessionReply.Opened<>(1, 2)), "09 00 0000000000000001 0000000000000002"),
             Map.entry(session(new SessionReply.Alive<>()), "09 01 0000000000000000 0000000000000000"),
             Map.entry(session(new SessionReply.Closed<>()), "09 02 0000000000000000 0000000000000000"),
             Map.entry(session(new SessionReply.Expired<>(1)), "09 03 0000000000000001 0000000000000000"),
-            Map.entry(new Message.Failure(FailureKind.UNKNOWN, "g"), "0a 05 000167"));
+            Map.entry(new FrameBody.Failure(FailureKind.UNKNOWN, "g"), "0a 05 000167"));
 
-    private static Message session(SessionReply<Message> reply) {
-        return new Message.SessionStatus(reply);
+    private static FrameBody session(SessionReply<FrameBody> reply) {
+        return new FrameBody.SessionStatus(reply);
     }
 
     private static ByteBuf stream() {
@@ -56,8 +57,8 @@ class FramesTest {
         return out;
     }
 
-    private static List<Message> decode(ByteBuf in, int pieceBytes) throws ProtocolException {
-        List<Message> messages = new ArrayList<>();
+    private static List<FrameBody> decode(ByteBuf in, int pieceBytes) throws ProtocolException {
+        List<FrameBody> messages = new ArrayList<>();
         FrameReader reader = new FrameReader();
         FrameReader.Receiver receiver = new FrameReader.Receiver() {
             @Override
@@ -66,7 +67,7 @@ class FramesTest {
             }
 
             @Override
-            public void receive(long request, Message message) {
+            public void receive(long request, FrameBody message) {
                 messages.add(message);
             }
         };
@@ -79,7 +80,7 @@ class FramesTest {
     @Test
     void theBytesOfVersion1DoNotChange() {
         StringBuilder expected = new StringBuilder("4a475243");
-        for (Map.Entry<Message, String> each : GOLDEN) {
+        for (Map.Entry<FrameBody, String> each : GOLDEN) {
             String hex = each.getValue().replace(" ", "");
             expected.append("%s%016x%08x%s".formatted(hex.substring(0, 2), 7, hex.length() / 2 - 1, hex.substring(2)));
         }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Leads one term: appends proposals, replicates and commits them, and confirms its leadership for reads (Figure 2,
  * "Leaders").
  */
-final class Leader extends Role {
+final class Leader extends ActiveRole {
     private final Replicator replicator;
     private final HeartbeatRounds rounds;
     private final LeaderReads reads;

@@ -16,7 +16,7 @@ import io.jangada.core.step.Refusal;
 import io.jangada.core.step.TransferOutcome;
 
 /** A role that does not lead: it rejects requests to the leader and ignores late responses to one. */
-abstract sealed class NonLeader extends Role permits Follower, AbstractCandidate {
+abstract sealed class NonLeader extends ActiveRole permits Follower, AbstractCandidate {
 
     /** The time at which this node begins the next election, or repeats its requests for pre-votes. */
     long electionDeadlineNanos;

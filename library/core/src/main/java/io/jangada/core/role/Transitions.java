@@ -25,7 +25,7 @@ import io.jangada.core.model.NodeId;
 final class Transitions {
     private final Context context;
     private final FoundingCheck founding;
-    private Role role;
+    private ActiveRole role;
     /** The latest term that this node has led since its start; -1 if there is none. */
     private long ledTerm = -1;
 
@@ -37,7 +37,7 @@ final class Transitions {
         role.enter();
     }
 
-    Role role() {
+    ActiveRole role() {
         return role;
     }
 
@@ -91,7 +91,7 @@ final class Transitions {
         return context.now() + context.electionTimeoutNanos();
     }
 
-    private void become(Role next) {
+    private void become(ActiveRole next) {
         role = next;
         next.enter();
     }

@@ -43,7 +43,7 @@ public final class LogWriter implements Closeable {
     private final LogIndex index;
     private final SegmentAllocator allocator;
     private final SegmentRemover remover;
-    private final WriteBuffer buffer;
+    private final SegmentBuffer buffer;
 
     private OpenSegment segment;
     /** The offset up to which the segment is synced. */
@@ -82,7 +82,7 @@ public final class LogWriter implements Closeable {
         this.synced = nextSequence - 1;
         this.checkpoint = recovered.checkpoint();
         this.promised = recovered.state().promised();
-        this.buffer = new WriteBuffer(disk, bufferBytes);
+        this.buffer = new SegmentBuffer(disk, bufferBytes);
         buffer.resume(segment.file(), durable);
     }
 

@@ -6,8 +6,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.ClientException;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Connection;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.EndpointConnection;
+import io.jangada.server.client.ServerEndpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,15 +31,15 @@ public final class WatchMeasurement implements AutoCloseable {
 
     private static final long PAUSE_NANOS = 1_000_000;
 
-    private final Endpoint endpoint;
+    private final ServerEndpoint endpoint;
     private final WatchPlan watches;
     private final UpdatePlan updates;
-    private final List<Connection> connections = new ArrayList<>();
+    private final List<EndpointConnection> connections = new ArrayList<>();
     private final List<EventCall> calls = new ArrayList<>();
     private final List<Delays> delays = new ArrayList<>();
     private final AtomicReference<@Nullable Status> failure = new AtomicReference<>();
 
-    public WatchMeasurement(Endpoint endpoint, WatchPlan watches, UpdatePlan updates) {
+    public WatchMeasurement(ServerEndpoint endpoint, WatchPlan watches, UpdatePlan updates) {
         this.endpoint = endpoint;
         this.watches = watches;
         this.updates = updates;
@@ -79,7 +79,7 @@ public final class WatchMeasurement implements AutoCloseable {
 
     /** Returns a channel with its own connection and thread. */
     private Channel connect() {
-        Connection connection = endpoint.connect();
+        EndpointConnection connection = endpoint.connect();
         connections.add(connection);
         return connection.channel();
     }
@@ -137,6 +137,6 @@ public final class WatchMeasurement implements AutoCloseable {
     @Override
     public void close() {
         calls.forEach(EventCall::cancel);
-        connections.forEach(Connection::close);
+        connections.forEach(EndpointConnection::close);
     }
 }

@@ -11,8 +11,8 @@ import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.admin.TransferRequest;
 import io.jangada.etcd.admin.TransferResponse;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Endpoint;
-import io.jangada.server.error.ServerError;
+import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.net.ServerError;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,9 +30,9 @@ public final class AdminClient {
     private static final Set<String> WRONG_SERVER =
             Set.of(ServerError.NOT_FOR_LEARNERS.text(), ServerError.NOT_LEADER.text());
 
-    private final List<Endpoint> endpoints;
+    private final List<ServerEndpoint> endpoints;
 
-    public AdminClient(List<Endpoint> endpoints) {
+    public AdminClient(List<ServerEndpoint> endpoints) {
         this.endpoints = List.copyOf(endpoints);
     }
 
@@ -87,7 +87,7 @@ public final class AdminClient {
         List<String> problems = new ArrayList<>();
         List<String> unreachable = new ArrayList<>();
         boolean reached = false;
-        for (Endpoint endpoint : endpoints) {
+        for (ServerEndpoint endpoint : endpoints) {
             try {
                 return action.apply(endpoint.admin());
             } catch (StatusRuntimeException e) {
@@ -112,7 +112,7 @@ public final class AdminClient {
         throw ClientException.unreachable(unreachable);
     }
 
-    private static ClientException failed(Endpoint endpoint, StatusRuntimeException e, String adviceIfUnknown) {
+    private static ClientException failed(ServerEndpoint endpoint, StatusRuntimeException e, String adviceIfUnknown) {
         Status.Code code = e.getStatus().getCode();
         if (code == Status.Code.UNIMPLEMENTED) {
             return new ClientException(

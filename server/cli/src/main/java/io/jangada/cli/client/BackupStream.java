@@ -9,7 +9,7 @@ import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * needs no more memory. Not thread-safe.
  */
 public final class BackupStream extends InputStream {
-    private final Endpoint endpoint;
+    private final ServerEndpoint endpoint;
     private final ClientCall<SnapshotRequest, SnapshotResponse> call;
     private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
     private ByteBuffer blob = ByteBuffer.allocate(0);
@@ -34,13 +34,13 @@ public final class BackupStream extends InputStream {
     private record Item(
             @Nullable SnapshotResponse message, @Nullable Status end) {}
 
-    private BackupStream(Endpoint endpoint) {
+    private BackupStream(ServerEndpoint endpoint) {
         this.endpoint = endpoint;
         this.call = endpoint.unlimited().newCall(MaintenanceGrpc.getSnapshotMethod(), CallOptions.DEFAULT);
     }
 
     /** Requests a backup. The timeout of the endpoint applies to each message, not to the whole backup. */
-    public static BackupStream open(Endpoint endpoint) {
+    public static BackupStream open(ServerEndpoint endpoint) {
         BackupStream stream = new BackupStream(endpoint);
         stream.call.start(stream.new Receiver(), new Metadata());
         stream.call.sendMessage(SnapshotRequest.getDefaultInstance());

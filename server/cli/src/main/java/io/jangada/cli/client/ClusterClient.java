@@ -27,7 +27,7 @@ import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -45,11 +45,11 @@ public final class ClusterClient {
 
     private static final String CHECK_KEY = ". The outcome of the write is unknown: read the key before you repeat it.";
 
-    private final List<Endpoint> endpoints;
+    private final List<ServerEndpoint> endpoints;
     private final @Nullable Channel[] channels;
     private int current;
 
-    public ClusterClient(List<Endpoint> endpoints) {
+    public ClusterClient(List<ServerEndpoint> endpoints) {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("the list of endpoints is empty");
         }

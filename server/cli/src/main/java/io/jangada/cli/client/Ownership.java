@@ -1,7 +1,7 @@
 package io.jangada.cli.client;
 
 import io.grpc.MethodDescriptor;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A lock, or the leadership of an election, that this process owns until it ends. Thread-safe. */
 public final class Ownership implements AutoCloseable {
-    private final List<Endpoint> endpoints;
+    private final List<ServerEndpoint> endpoints;
     private final long ttlSeconds;
     private final StreamClient client;
-    private @Nullable Session session;
+    private @Nullable LeaseSession session;
     private boolean closed;
 
     /**
      * @param ttlSeconds the time after which others can become the owner if this process dies
      * @param notices receives a message for the user when a connection is lost
      */
-    public Ownership(List<Endpoint> endpoints, long ttlSeconds, Consumer<String> notices) {
+    public Ownership(List<ServerEndpoint> endpoints, long ttlSeconds, Consumer<String> notices) {
         this.endpoints = endpoints;
         this.ttlSeconds = ttlSeconds;
         this.client = new StreamClient(endpoints, notices);
@@ -46,11 +46,11 @@ public final class Ownership implements AutoCloseable {
      * queue, and it would do so even if another server had made the same lease the owner.
      */
     private long newLease() {
-        Session previous = session();
+        LeaseSession previous = session();
         if (previous != null) {
             previous.close();
         }
-        Session next = new Session(new ClusterClient(endpoints), ttlSeconds);
+        LeaseSession next = new LeaseSession(new ClusterClient(endpoints), ttlSeconds);
         synchronized (this) {
             session = next;
             if (!closed) {
@@ -61,13 +61,13 @@ public final class Ownership implements AutoCloseable {
         throw new ClientException(ClientException.Kind.FAILED, "The process ends.");
     }
 
-    private synchronized @Nullable Session session() {
+    private synchronized @Nullable LeaseSession session() {
         return session;
     }
 
     /** Waits until the future completes. Returns false if another process may have become the owner before. */
     public boolean outlives(CompletableFuture<?> work) throws InterruptedException {
-        Session current = session();
+        LeaseSession current = session();
         return current != null && current.outlives(work);
     }
 
@@ -82,7 +82,7 @@ public final class Ownership implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
-        Session current = session();
+        LeaseSession current = session();
         if (current != null) {
             current.close();
         }

@@ -11,7 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.server.client.CallProblem;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -33,12 +33,12 @@ public final class StreamClient {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final List<Endpoint> endpoints;
+    private final List<ServerEndpoint> endpoints;
     private final Consumer<String> notices;
     private int current;
 
     /** @param notices receives a message for the user when a connection is lost */
-    public StreamClient(List<Endpoint> endpoints, Consumer<String> notices) {
+    public StreamClient(List<ServerEndpoint> endpoints, Consumer<String> notices) {
         this.endpoints = List.copyOf(endpoints);
         this.notices = notices;
     }
@@ -53,7 +53,7 @@ public final class StreamClient {
         boolean answered = false;
         List<String> unreachable = new ArrayList<>();
         for (int tried = 1; ; tried++) {
-            Endpoint endpoint = endpoints.get(current);
+            ServerEndpoint endpoint = endpoints.get(current);
             Responses<Q, R> responses = new Responses<>(endpoint, method);
             StatusRuntimeException failure = responses.pass(request.get(), receiver);
             if (failure == null) {
@@ -84,7 +84,7 @@ public final class StreamClient {
         }
     }
 
-    private static Channel channel(Endpoint endpoint) {
+    private static Channel channel(ServerEndpoint endpoint) {
         // With this header, a server without a leader ends the call. Otherwise, it would be silent.
         Metadata metadata = new Metadata();
         metadata.put(HAS_LEADER, "true");
@@ -93,11 +93,11 @@ public final class StreamClient {
 
     /** The responses of one call. */
     private static final class Responses<Q, R> {
-        private final Endpoint endpoint;
+        private final ServerEndpoint endpoint;
         private final MethodDescriptor<Q, R> method;
         private boolean received;
 
-        Responses(Endpoint endpoint, MethodDescriptor<Q, R> method) {
+        Responses(ServerEndpoint endpoint, MethodDescriptor<Q, R> method) {
             this.endpoint = endpoint;
             this.method = method;
         }

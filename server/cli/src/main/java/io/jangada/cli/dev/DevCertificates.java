@@ -2,7 +2,7 @@ package io.jangada.cli.dev;
 
 import io.jangada.cli.certs.CertificateFolder;
 import io.jangada.server.config.Setting;
-import io.jangada.server.run.StartException;
+import io.jangada.server.config.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.jangada.cli.dev;
 
-import io.jangada.server.command.NodeEvent;
+import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.HttpUrl;
-import io.jangada.server.port.PortCheck;
-import io.jangada.server.run.StartException;
+import io.jangada.server.config.StartException;
+import io.jangada.server.net.PortCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,8 +138,8 @@ public final class DevCluster {
         }
     }
 
-    private void handle(DevLayout.Node node, NodeEvent event) {
-        if (event instanceof NodeEvent.Leader change) {
+    private void handle(DevLayout.Node node, ProcessEvent event) {
+        if (event instanceof ProcessEvent.Leader change) {
             leaderChanged(change);
         } else if (ready.add(node.name())) {
             shortLives.remove(node.name());
@@ -157,7 +157,7 @@ public final class DevCluster {
         }
     }
 
-    private void leaderChanged(NodeEvent.Leader change) {
+    private void leaderChanged(ProcessEvent.Leader change) {
         boolean known = change.name().equals(leader) && change.term() == term;
         if (change.name().isEmpty() || change.term() < term || known) {
             return;

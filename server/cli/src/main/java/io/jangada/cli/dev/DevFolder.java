@@ -1,7 +1,7 @@
 package io.jangada.cli.dev;
 
 import io.jangada.api.internal.PrivateFiles;
-import io.jangada.server.run.StartException;
+import io.jangada.server.config.StartException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;

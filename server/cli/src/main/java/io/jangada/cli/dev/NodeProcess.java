@@ -3,7 +3,7 @@ package io.jangada.cli.dev;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.internal.PrivateFiles;
-import io.jangada.server.command.NodeEvent;
+import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.EnvironmentSource;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class NodeProcess {
     }
 
     /** Starts the process. A separate thread passes its events to the consumer, in order. */
-    static NodeProcess start(DevLayout layout, DevLayout.Node node, Consumer<NodeEvent> events) throws IOException {
+    static NodeProcess start(DevLayout layout, DevLayout.Node node, Consumer<ProcessEvent> events) throws IOException {
         PrivateFiles.createFolders(requireNonNull(node.log().toAbsolutePath().getParent()));
         rotate(node.log());
         List<String> command = new ArrayList<>(JavaCommand.server());
@@ -101,11 +101,11 @@ final class NodeProcess {
         }
     }
 
-    private void readEvents(Consumer<NodeEvent> events) {
+    private void readEvents(Consumer<ProcessEvent> events) {
         try (BufferedReader reader =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                NodeEvent.parse(line).ifPresent(events);
+                ProcessEvent.parse(line).ifPresent(events);
             }
         } catch (IOException e) {
             // The pipe breaks when the process is killed. onExit reports that.

@@ -1,7 +1,7 @@
 package io.jangada.cli.output;
 
-import io.jangada.server.backup.BackupHeader;
-import io.jangada.server.backup.BackupInfo;
+import io.jangada.server.data.BackupHeader;
+import io.jangada.server.data.BackupInfo;
 
 /** The description of a backup. The first four names, and those in JSON, are etcdctl's where it has the same value. */
 public final class BackupReport {

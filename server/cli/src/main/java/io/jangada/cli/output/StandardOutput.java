@@ -2,7 +2,7 @@ package io.jangada.cli.output;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.SafeText;
-import io.jangada.server.log.SafeLines;
+import io.jangada.server.observe.SafeLines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;

@@ -12,7 +12,7 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.ServerEndpoint;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.List;
@@ -48,12 +48,12 @@ class LostConnectionTest {
                     .build())
             .build();
 
-    private final Endpoint first = endpoint(broken);
-    private final Endpoint second = endpoint(working);
+    private final ServerEndpoint first = endpoint(broken);
+    private final ServerEndpoint second = endpoint(working);
 
-    private static Endpoint endpoint(Server server) {
+    private static ServerEndpoint endpoint(Server server) {
         server.start().join();
-        return Endpoint.parse("127.0.0.1:" + server.activeLocalPort(), Duration.ofSeconds(20));
+        return ServerEndpoint.parse("127.0.0.1:" + server.activeLocalPort(), Duration.ofSeconds(20));
     }
 
     @AfterEach

@@ -3,8 +3,8 @@ package io.jangada.cli.dev;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.server.config.HttpUrl;
-import io.jangada.server.port.PortCheck;
-import io.jangada.server.run.StartException;
+import io.jangada.server.config.StartException;
+import io.jangada.server.net.PortCheck;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

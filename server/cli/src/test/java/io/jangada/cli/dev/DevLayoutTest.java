@@ -2,11 +2,11 @@ package io.jangada.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
-import io.jangada.server.member.Identity;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.StateSummary;
-import io.jangada.server.backup.BackupHeader;
-import io.jangada.server.backup.BackupInfo;
+import io.jangada.server.data.BackupHeader;
+import io.jangada.server.data.BackupInfo;
 import org.junit.jupiter.api.Test;
 
 class BackupReportTest {

@@ -50,7 +50,7 @@ final class Changes {
         }
         overlay.put(recordKey, Version.encode(new KeyValue(request.key(), create, revision, version, value, lease)));
         LeaseTable.move(overlay, request.key(), old == null ? 0 : Version.lease(old), lease);
-        record(new Event(false, old != null, request.key()));
+        record(new KeyChange(false, old != null, request.key()));
         return new KvResponse.Put(revision, null);
     }
 
@@ -81,10 +81,10 @@ final class Changes {
         overlay.append(overlay.history().recordKey(key, before + 1, count), old);
         overlay.delete(RecordKeys.current(key));
         LeaseTable.move(overlay, key, Version.lease(old), 0);
-        record(new Event(true, true, key));
+        record(new KeyChange(true, true, key));
     }
 
-    private void record(Event event) {
+    private void record(KeyChange event) {
         overlay.append(RecordKeys.event(before + 1, count), event.encode());
         count = Math.addExact(count, 1);
         overlay.writeIfLarge();

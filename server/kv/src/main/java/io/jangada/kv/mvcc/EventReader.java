@@ -52,10 +52,10 @@ public final class EventReader implements AutoCloseable {
      */
     public List<WatchEvent> read() {
         long revision = nextRevision();
-        List<Event> found = new ArrayList<>(1);
+        List<KeyChange> found = new ArrayList<>(1);
         List<Integer> subs = new ArrayList<>(1);
         while (ahead && RecordKeys.revisionOfEvent(events.key()) == revision) {
-            Event event = Event.decode(events.value());
+            KeyChange event = KeyChange.decode(events.value());
             if (wanted.test(event.key())) {
                 found.add(event);
                 subs.add(RecordKeys.subOfEvent(events.key()));
@@ -74,7 +74,7 @@ public final class EventReader implements AutoCloseable {
         return complete;
     }
 
-    private WatchEvent complete(Event event, long revision, int sub, boolean only, boolean withOld) {
+    private WatchEvent complete(KeyChange event, long revision, int sub, boolean only, boolean withOld) {
         Bytes key = event.key();
         KeyValue old = null;
         if (withOld && event.replaced()) {

@@ -32,7 +32,7 @@ final class PartialChanges {
     static void revert(Overlay overlay, long revision) {
         try (Cursor events = overlay.scan(RecordKeys.event(revision + 1, 0), RecordKeys.eventEnd())) {
             while (events.next()) {
-                revert(overlay, revision, events.key(), Event.decode(events.value()));
+                revert(overlay, revision, events.key(), KeyChange.decode(events.value()));
                 overlay.writeIfLarge();
             }
         }
@@ -42,7 +42,7 @@ final class PartialChanges {
      * Removes one event. The first event of a key also restores the key. Later ones find it restored: then its version
      * is not newer than the revision.
      */
-    private static void revert(Overlay overlay, long revision, byte[] eventKey, Event event) {
+    private static void revert(Overlay overlay, long revision, byte[] eventKey, KeyChange event) {
         byte[] before = null;
         if (event.replaced()) {
             byte[] position = overlay.history()

@@ -227,7 +227,7 @@ public final class PhysicalCompaction {
                     Cursor events = view.scan(from, to)) {
                 while (step < EVENTS_PER_STEP && events.next()) {
                     last = events.key();
-                    remove(last, Event.decode(events.value()), before, view, batch);
+                    remove(last, KeyChange.decode(events.value()), before, view, batch);
                     step++;
                 }
             }
@@ -249,7 +249,7 @@ public final class PhysicalCompaction {
         return true;
     }
 
-    private void remove(byte[] recordKey, Event event, long before, View view, Batch batch) {
+    private void remove(byte[] recordKey, KeyChange event, long before, View view, Batch batch) {
         long revision = RecordKeys.revisionOfEvent(recordKey);
         byte[] replaced = views.history().recordKey(event.key(), revision, RecordKeys.subOfEvent(recordKey));
         if (revision < before) {

@@ -34,7 +34,7 @@ final class RecentHistory implements Cursor {
         long bytes = 0;
         try (Cursor events = keyspace.scan(RecordKeys.event(moment.revision(), moment.sub()), RecordKeys.eventEnd())) {
             while (events.next()) {
-                Event event = Event.decode(events.value());
+                KeyChange event = KeyChange.decode(events.value());
                 bytes += event.key().length();
                 if (++count > MAX_EVENTS || bytes > MAX_EVENT_BYTES) {
                     return VersionsAt.open(keyspace, range, moment);

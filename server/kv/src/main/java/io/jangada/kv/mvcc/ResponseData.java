@@ -120,7 +120,7 @@ public final class ResponseData {
         if (record == null) {
             throw new KvException(KvError.COMPACTED);
         }
-        return Event.decode(record).key();
+        return KeyChange.decode(record).key();
     }
 
     /** Opens the versions that a range saw when the store had this revision. */

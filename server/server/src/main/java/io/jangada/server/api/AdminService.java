@@ -23,14 +23,14 @@ import io.jangada.etcd.admin.StateRequest;
 import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.admin.TransferRequest;
 import io.jangada.etcd.admin.TransferResponse;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.Member;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.cluster.MemberChanges;
+import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
-import io.jangada.server.error.ExplainedException;
-import io.jangada.server.error.MembershipErrors;
-import io.jangada.server.gateway.MembershipGateway;
-import io.jangada.server.member.ClusterView;
-import io.jangada.server.member.Member;
-import io.jangada.server.member.MemberAddress;
-import io.jangada.server.member.MemberChanges;
+import io.jangada.server.net.ExplainedException;
+import io.jangada.server.net.MembershipErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +45,11 @@ import org.jspecify.annotations.Nullable;
 final class AdminService extends AdminGrpc.AdminImplBase {
     private final RaftNode<?> node;
     private final ClusterView clusterView;
-    private final MembershipGateway membership;
-    private final Headers headers;
+    private final MembershipRequests membership;
+    private final EtcdHeaders headers;
     private final CallLimits limits;
 
-    AdminService(Backend backend, Headers headers, CallLimits limits) {
+    AdminService(Backend backend, EtcdHeaders headers, CallLimits limits) {
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
@@ -105,7 +105,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     };
             requireUsedFields(request, adds);
             NodeId subject = adds ? MemberChanges.newIdentity() : new NodeId(request.getId());
-            MembershipGateway.Plan plan = plan(request, subject);
+            MembershipRequests.Plan plan = plan(request, subject);
             CompletableFuture<MembershipAt> done = adds
                     ? membership.add(subject, plan, call.deadlineNanos(), call.eventLoop())
                     : membership.change(plan, call.deadlineNanos(), call.eventLoop());
@@ -128,7 +128,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         }
     }
 
-    private static MembershipGateway.Plan plan(ChangeRequest request, NodeId subject) {
+    private static MembershipRequests.Plan plan(ChangeRequest request, NodeId subject) {
         return now -> {
             MembershipChange change = plan(request, subject, now.membership());
             return request.getForce() ? change.forced() : change;

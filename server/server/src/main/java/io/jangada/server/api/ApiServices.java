@@ -14,10 +14,10 @@ import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerLimits;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.grpc.GrpcLimits;
-import io.jangada.server.grpc.GrpcServices;
+import io.jangada.server.net.GrpcLimits;
+import io.jangada.server.net.GrpcServices;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ public final class ApiServices implements GrpcServices.Source {
     /** The number of bytes by which a message may exceed the maximum request size, as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-    /** Fewer than the default limits of the gateway and of the queue for reads. */
+    /** Fewer than the default limits of the open commands and of the queue for reads. */
     private static final int BUSY_REQUESTS = 4_000;
 
     /** The services that reflection describes. */
@@ -51,11 +51,11 @@ public final class ApiServices implements GrpcServices.Source {
 
     private final Backend backend;
     private final OpenStreams streams;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final CallLimits calls;
     private final Commands commands;
     private final Map<String, ServerServiceDefinition> created = new HashMap<>();
-    private @Nullable Waiting waiting;
+    private @Nullable WaitingClients waiting;
 
     public ApiServices(Backend backend, OpenStreams streams) {
         // Services are created for their first call, but a missing library must fail the start.
@@ -63,7 +63,7 @@ public final class ApiServices implements GrpcServices.Source {
         ServerLimits limits = backend.limits();
         this.backend = backend;
         this.streams = streams;
-        this.headers = new Headers(backend.clusterView(), backend.node());
+        this.headers = new EtcdHeaders(backend.clusterView(), backend.node());
         this.calls = new CallLimits(limits.requestTimeout(), limits.slowRequest());
         this.commands = new Commands(backend);
     }
@@ -73,7 +73,7 @@ public final class ApiServices implements GrpcServices.Source {
         return new GrpcLimits(
                 backend.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES,
                 method -> requireUser(backend, method),
-                () -> backend.gateway().pending() + backend.readPool().queued() > BUSY_REQUESTS,
+                () -> backend.requests().pending() + backend.readPool().queued() > BUSY_REQUESTS,
                 GrpcErrors::statusOf);
     }
 
@@ -127,14 +127,14 @@ public final class ApiServices implements GrpcServices.Source {
         return ServerInterceptors.intercept(service, new CallChecks(backend));
     }
 
-    private Waiting waiting() {
+    private WaitingClients waiting() {
         if (waiting == null) {
             WaitingLine line = new WaitingLine(
                     backend.store(),
                     backend.access(),
                     commands,
                     backend.readPool().small());
-            waiting = new Waiting(commands, line, streams);
+            waiting = new WaitingClients(commands, line, streams);
         }
         return waiting;
     }

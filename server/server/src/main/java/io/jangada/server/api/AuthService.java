@@ -50,8 +50,8 @@ import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
 import io.jangada.server.auth.UpgradeGate;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -63,12 +63,12 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final UpgradeGate gate;
     private final Passwords passwords;
     private final Logins logins;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final Commands commands;
     private final CallLimits limits;
     private final StoreReads reads;
 
-    AuthService(Backend backend, Headers headers, Commands commands, CallLimits limits) {
+    AuthService(Backend backend, EtcdHeaders headers, Commands commands, CallLimits limits) {
         this.access = backend.access();
         this.gate = new UpgradeGate(backend.store(), backend.clusterView());
         this.passwords = new Passwords(backend.budget());

@@ -4,14 +4,14 @@ import io.jangada.api.RaftNode;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
-import io.jangada.server.alarm.ActiveAlarms;
 import io.jangada.server.auth.AccessControl;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.LocalMember;
+import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ServerLimits;
-import io.jangada.server.gateway.LeaderWatch;
-import io.jangada.server.gateway.MembershipGateway;
-import io.jangada.server.gateway.RequestGateway;
-import io.jangada.server.member.ClusterView;
-import io.jangada.server.memory.Budget;
+import io.jangada.server.net.ClientBudget;
 
 /** The objects that the services use to access the node and its store. */
 public record Backend(
@@ -19,16 +19,11 @@ public record Backend(
         KeyValueStore store,
         ClusterView clusterView,
         LeaderWatch watch,
-        RequestGateway<KvResponse> gateway,
-        MembershipGateway membership,
+        ClusterRequests<KvResponse> requests,
+        MembershipRequests membership,
         ReadPool readPool,
         AccessControl access,
         ServerLimits limits,
-        Budget budget,
-        Timing timing) {
-
-    /** Returns the alarms in force, as this member knows them. */
-    public ActiveAlarms alarms() {
-        return new ActiveAlarms(node, store, clusterView);
-    }
-}
+        ClientBudget budget,
+        Timing timing)
+        implements LocalMember {}

@@ -7,13 +7,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.server.backup.BackupHeader;
-import io.jangada.server.backup.BackupWriter;
-import io.jangada.server.error.Limit;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.grpc.IncomingCall;
-import io.jangada.server.member.ClusterView;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.data.BackupHeader;
+import io.jangada.server.data.BackupWriter;
+import io.jangada.server.net.IncomingCall;
+import io.jangada.server.net.Limit;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,10 +38,10 @@ final class Backups {
 
     private final KeyValueStore store;
     private final ClusterView clusterView;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final Semaphore free = new Semaphore(MOST_AT_ONCE);
 
-    Backups(KeyValueStore store, ClusterView clusterView, Headers headers) {
+    Backups(KeyValueStore store, ClusterView clusterView, EtcdHeaders headers) {
         this.store = store;
         this.clusterView = clusterView;
         this.headers = headers;

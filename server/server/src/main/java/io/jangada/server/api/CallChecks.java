@@ -6,9 +6,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.server.auth.CallAccess;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.grpc.IncomingCall;
-import io.jangada.server.member.ClusterView;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.net.IncomingCall;
+import io.jangada.server.net.ServerError;
 
 /** The checks that each call passes before its service: credentials, metadata, alarms and the rules for learners. */
 final class CallChecks implements ServerInterceptor {

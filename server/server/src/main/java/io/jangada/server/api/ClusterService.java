@@ -16,26 +16,26 @@ import io.jangada.etcd.rpc.MemberRemoveResponse;
 import io.jangada.etcd.rpc.MemberUpdateRequest;
 import io.jangada.etcd.rpc.MemberUpdateResponse;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.cluster.MemberChanges;
+import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
-import io.jangada.server.gateway.MembershipGateway;
-import io.jangada.server.gateway.RequestGateway;
-import io.jangada.server.member.ClusterView;
-import io.jangada.server.member.MemberAddress;
-import io.jangada.server.member.MemberChanges;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** The Cluster service: lists the members and changes them. Learners reject its calls ({@link LearnerRules}). */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final ClusterView clusterView;
-    private final RequestGateway<KvResponse> gateway;
-    private final MembershipGateway membership;
-    private final Headers headers;
+    private final ClusterRequests<KvResponse> requests;
+    private final MembershipRequests membership;
+    private final EtcdHeaders headers;
     private final CallLimits limits;
 
-    ClusterService(Backend backend, Headers headers, CallLimits limits) {
+    ClusterService(Backend backend, EtcdHeaders headers, CallLimits limits) {
         this.clusterView = backend.clusterView();
-        this.gateway = backend.gateway();
+        this.requests = backend.requests();
         this.membership = backend.membership();
         this.headers = headers;
         this.limits = limits;
@@ -48,7 +48,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             call.reply(this::list);
             return;
         }
-        call.step(() -> call.replyAfter(gateway.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> list()));
+        call.step(() -> call.replyAfter(requests.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> list()));
     }
 
     private MemberListResponse list() {
@@ -69,7 +69,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             List<HttpUrl> urls = MemberChanges.peerUrls(request.getPeerURLsList());
             MemberAddress address = new MemberAddress("", urls, List.of());
             NodeId id = MemberChanges.newIdentity();
-            MembershipGateway.Plan plan = request.getIsLearner()
+            MembershipRequests.Plan plan = request.getIsLearner()
                     ? now -> MemberChanges.addLearner(now.membership(), id, address)
                     : now -> MemberChanges.addVoter(now.membership(), id, address);
             call.replyAfter(
@@ -118,7 +118,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .build());
     }
 
-    private <T extends MessageLite> void change(UnaryCall<T> call, MembershipGateway.Plan plan, Supplier<T> answer) {
+    private <T extends MessageLite> void change(UnaryCall<T> call, MembershipRequests.Plan plan, Supplier<T> answer) {
         call.step(() ->
                 call.replyAfter(membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
     }

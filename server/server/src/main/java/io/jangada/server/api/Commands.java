@@ -15,10 +15,10 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.gateway.RequestGateway;
-import io.jangada.server.member.ClusterView;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,7 +28,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class Commands {
     private final KeyValueStore store;
     private final AccessControl access;
-    private final RequestGateway<KvResponse> gateway;
+    private final ClusterRequests<KvResponse> requests;
     private final ClusterView clusterView;
     private final Duration timeout;
     private final int maxRequestBytes;
@@ -38,12 +38,12 @@ final class Commands {
     Commands(Backend backend) {
         this.store = backend.store();
         this.access = backend.access();
-        this.gateway = backend.gateway();
+        this.requests = backend.requests();
         this.clusterView = backend.clusterView();
         this.timeout = backend.limits().requestTimeout();
         this.maxRequestBytes = backend.limits().maxRequestBytes();
         this.minTtlSeconds = minTtlSeconds(backend.timing());
-        this.renewals = new LeaseRenewals(gateway, timeout);
+        this.renewals = new LeaseRenewals(requests, timeout);
     }
 
     /** Returns 1.5 times the longest election timeout, as in etcd, so that leases outlast an election. */
@@ -111,11 +111,11 @@ final class Commands {
             throw new ServerException(ServerError.REQUEST_TOO_LARGE);
         }
         if (!DeferredResponses.mayHaveData(request.content())) {
-            return gateway.propose(command, deadlineNanos, timer).thenApply(Commands::accepted);
+            return requests.propose(command, deadlineNanos, timer).thenApply(Commands::accepted);
         }
         // These services read at most one key in a command, so the response needs no limit.
         DeferredResponses.Hold hold = store.responses().hold();
-        return gateway.propose(command, deadlineNanos, timer)
+        return requests.propose(command, deadlineNanos, timer)
                 .thenApply(outline -> hold.complete(request, accepted(outline), unused -> {}))
                 .whenComplete((response, failure) -> hold.close());
     }
@@ -135,6 +135,6 @@ final class Commands {
 
     /** Returns a future that completes when this member's store is recent enough for a linearizable read. */
     CompletableFuture<Long> readBarrier(UnaryCall<?> call) {
-        return gateway.readBarrier(call.deadlineNanos(), call.eventLoop());
+        return requests.readBarrier(call.deadlineNanos(), call.eventLoop());
     }
 }

@@ -25,10 +25,10 @@ import io.jangada.server.api.WaitingLine.Place;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
-import io.jangada.server.error.ExplainedException;
-import io.jangada.server.error.Limit;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.ExplainedException;
+import io.jangada.server.net.Limit;
+import io.jangada.server.net.ServerException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +43,10 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private final KeyValueStore store;
     private final AccessControl access;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final Commands commands;
     private final WaitingLine line;
-    private final Waiting waiting;
+    private final WaitingClients waiting;
     private final CallLimits limits;
     private final Executor reads;
     private final StoreReads responses;
@@ -54,9 +54,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     ElectionService(
             Backend backend,
-            Headers headers,
+            EtcdHeaders headers,
             Commands commands,
-            Waiting waiting,
+            WaitingClients waiting,
             CallLimits limits,
             OpenStreams streams) {
         this.store = backend.store();

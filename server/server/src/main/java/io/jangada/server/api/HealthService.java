@@ -7,8 +7,8 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.gateway.LeaderWatch;
-import io.jangada.server.member.ClusterView;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.LeaderWatch;
 
 /**
  * The standard health service of gRPC. As in etcd, the only service name is the empty one, for the whole server. Its

@@ -25,10 +25,10 @@ import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.server.auth.AccessControl;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.gateway.RequestGateway;
-import io.jangada.server.memory.ResponseMeter;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.net.ResponseMeter;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
@@ -48,17 +48,17 @@ final class KvService extends KVGrpc.KVImplBase {
      */
     private static final int MAX_SCANS = 1_000;
 
-    private final RequestGateway<KvResponse> gateway;
+    private final ClusterRequests<KvResponse> requests;
     private final KeyValueStore store;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final ResponseEncoder encoder;
     private final StoreReads reads;
     private final AccessControl access;
     private final CallLimits limits;
     private final int maxRequestBytes;
 
-    KvService(Backend backend, Headers headers, CallLimits limits) {
-        this.gateway = backend.gateway();
+    KvService(Backend backend, EtcdHeaders headers, CallLimits limits) {
+        this.requests = backend.requests();
         this.store = backend.store();
         this.headers = headers;
         this.encoder = new ResponseEncoder(headers);
@@ -210,7 +210,7 @@ final class KvService extends KVGrpc.KVImplBase {
         if (command.length > maxRequestBytes) {
             throw new ServerException(ServerError.REQUEST_TOO_LARGE);
         }
-        CompletableFuture<KvResponse> done = gateway.propose(command, call.deadlineNanos(), call.eventLoop());
+        CompletableFuture<KvResponse> done = requests.propose(command, call.deadlineNanos(), call.eventLoop());
         return TxnRequests.deletes(request) ? done.exceptionallyCompose(KvService::explainLackOfSpace) : done;
     }
 
@@ -245,7 +245,7 @@ final class KvService extends KVGrpc.KVImplBase {
             here.run();
             return;
         }
-        Future<?> unused = gateway.readBarrier(call.deadlineNanos(), call.eventLoop())
+        Future<?> unused = requests.readBarrier(call.deadlineNanos(), call.eventLoop())
                 .whenComplete((index, failure) -> {
                     if (failure == null) {
                         here.run();

@@ -4,7 +4,7 @@ import io.jangada.etcd.admin.StateRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.StatusRequest;
-import io.jangada.server.error.ServerError;
+import io.jangada.server.net.ServerError;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package io.jangada.server.api;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseRenewRequest;
-import io.jangada.server.gateway.RequestGateway;
+import io.jangada.server.cluster.ClusterRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -32,13 +32,13 @@ final class LeaseRenewals {
 
     private static final long REPEAT_MILLIS = 500;
 
-    private final RequestGateway<KvResponse> gateway;
+    private final ClusterRequests<KvResponse> requests;
     private final Duration timeout;
     private final Map<Long, CompletableFuture<Renewal>> waiting = new LinkedHashMap<>();
     private boolean busy;
 
-    LeaseRenewals(RequestGateway<KvResponse> gateway, Duration timeout) {
-        this.gateway = gateway;
+    LeaseRenewals(ClusterRequests<KvResponse> requests, Duration timeout) {
+        this.requests = requests;
         this.timeout = timeout;
     }
 
@@ -95,10 +95,10 @@ final class LeaseRenewals {
      */
     private CompletableFuture<KvResponse> propose(byte[] command, ScheduledExecutorService timer) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        CompletableFuture<KvResponse> response = gateway.proposeUrgently(command, deadlineNanos, timer);
+        CompletableFuture<KvResponse> response = requests.proposeUrgently(command, deadlineNanos, timer);
         Future<?> repetition = timer.scheduleWithFixedDelay(
                 () -> {
-                    Future<?> unused = gateway.proposeUrgently(command, deadlineNanos, timer);
+                    Future<?> unused = requests.proposeUrgently(command, deadlineNanos, timer);
                 },
                 REPEAT_MILLIS,
                 REPEAT_MILLIS,

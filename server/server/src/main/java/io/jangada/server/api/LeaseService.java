@@ -23,9 +23,9 @@ import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
-import io.jangada.server.memory.Budget.Use;
-import io.jangada.server.memory.Charge;
-import io.jangada.server.memory.ResponseMeter;
+import io.jangada.server.net.Charge;
+import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.ResponseMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final KeyValueStore store;
     private final AccessControl access;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final Commands commands;
     private final CallLimits limits;
     private final StoreReads reads;
@@ -49,7 +49,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     /** Accepts all tasks, so that a flood of reads ends no lease. */
     private final Executor keyChecks;
 
-    LeaseService(Backend backend, Headers headers, Commands commands, CallLimits limits, OpenStreams streams) {
+    LeaseService(Backend backend, EtcdHeaders headers, Commands commands, CallLimits limits, OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
         this.headers = headers;

@@ -13,12 +13,13 @@ import io.jangada.kv.model.DeleteRangeRequest;
 /** The Lock service: locks that end with the lease of their owner. */
 final class LockService extends LockGrpc.LockImplBase {
     private final KeyValueStore store;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final Commands commands;
-    private final Waiting waiting;
+    private final WaitingClients waiting;
     private final CallLimits limits;
 
-    LockService(KeyValueStore store, Headers headers, Commands commands, Waiting waiting, CallLimits limits) {
+    LockService(
+            KeyValueStore store, EtcdHeaders headers, Commands commands, WaitingClients waiting, CallLimits limits) {
         this.store = store;
         this.headers = headers;
         this.commands = commands;

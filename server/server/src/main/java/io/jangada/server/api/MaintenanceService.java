@@ -26,11 +26,11 @@ import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.StoreHashes;
-import io.jangada.server.alarm.ActiveAlarms;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.gateway.MembershipGateway;
-import io.jangada.server.member.ClusterView;
+import io.jangada.server.cluster.ActiveAlarms;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -44,17 +44,17 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     private final RaftNode<?> node;
     private final KeyValueStore store;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final CallLimits limits;
     private final ClusterView clusterView;
-    private final MembershipGateway membership;
+    private final MembershipRequests membership;
     private final Backups backups;
     private final Executor wholeStoreReads;
     private final ActiveAlarms alarms;
     private final AlarmCalls alarmCalls;
     private final long quotaBytes;
 
-    MaintenanceService(Backend backend, Headers headers, Commands commands, CallLimits limits) {
+    MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands, CallLimits limits) {
         this.node = backend.node();
         this.store = backend.store();
         this.headers = headers;

@@ -3,7 +3,7 @@ package io.jangada.server.api;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.model.DiskStall;
 import io.jangada.kv.model.Alarm;
-import io.jangada.server.error.ServerError;
+import io.jangada.server.net.ServerError;
 import java.util.ArrayList;
 import java.util.List;
 

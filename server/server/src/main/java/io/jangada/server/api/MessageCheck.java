@@ -3,7 +3,7 @@ package io.jangada.server.api;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.jangada.server.error.ServerError;
+import io.jangada.server.net.ServerError;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.jangada.server.api;
 
-import io.jangada.server.gateway.LeaderWatch;
+import io.jangada.server.cluster.LeaderWatch;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -14,7 +14,7 @@ import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeRequest.SortOrder;
 import io.jangada.kv.model.RangeRequest.SortTarget;
 import io.jangada.kv.model.TxnRequest;
-import io.jangada.server.error.ExplainedException;
+import io.jangada.server.net.ExplainedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

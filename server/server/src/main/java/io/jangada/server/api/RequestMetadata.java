@@ -1,9 +1,9 @@
 package io.jangada.server.api;
 
 import io.grpc.Status;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.gateway.LeaderWatch;
-import io.jangada.server.grpc.IncomingCall;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.net.IncomingCall;
+import io.jangada.server.net.ServerError;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

@@ -12,9 +12,9 @@ import io.jangada.kv.model.KvResponse;
 
 /** Converts responses of the store to responses of the API. */
 final class ResponseEncoder {
-    private final Headers headers;
+    private final EtcdHeaders headers;
 
-    ResponseEncoder(Headers headers) {
+    ResponseEncoder(EtcdHeaders headers) {
         this.headers = headers;
     }
 

@@ -4,11 +4,11 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.kv.model.RangeScan;
-import io.jangada.server.error.ExplainedException;
-import io.jangada.server.error.Limit;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.memory.Budget.Use;
-import io.jangada.server.memory.ResponseMeter;
+import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.ExplainedException;
+import io.jangada.server.net.Limit;
+import io.jangada.server.net.ResponseMeter;
+import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -87,12 +87,12 @@ final class StoreReads {
             UnaryCall<RangeResponse> call,
             Function<ResponseMeter, RangeResponse> query,
             Supplier<RangeScan> open,
-            Headers headers) {
+            EtcdHeaders headers) {
         Consumer<RangeResponse> reply = answer -> call.reply(() -> answer);
         new Read<>(call, query, reply, threads.small(), SMALL_BYTES, () -> stream(call, open, headers, 0)).enqueue();
     }
 
-    private void stream(UnaryCall<RangeResponse> call, Supplier<RangeScan> open, Headers headers, long bytes) {
+    private void stream(UnaryCall<RangeResponse> call, Supplier<RangeScan> open, EtcdHeaders headers, long bytes) {
         enqueue(threads.measured(), call, bytes, () -> {
             RangeScan scan = open.get();
             StreamedRange range =

@@ -1,7 +1,7 @@
 package io.jangada.server.api;
 
-import io.jangada.server.error.Limit;
-import io.jangada.server.grpc.IncomingCall;
+import io.jangada.server.net.IncomingCall;
+import io.jangada.server.net.Limit;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.Future;

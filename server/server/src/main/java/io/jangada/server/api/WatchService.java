@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 final class WatchService extends WatchGrpc.WatchImplBase {
     private final KeyValueStore store;
     private final AccessControl access;
-    private final Headers headers;
+    private final EtcdHeaders headers;
     private final Executor storeReads;
     private final OpenStreams streams;
     private final int maxFragmentBytes;
@@ -30,7 +30,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
 
     private record EncodedHeader(long revision, long term, Bytes bytes) {}
 
-    WatchService(Backend backend, Headers headers, OpenStreams streams) {
+    WatchService(Backend backend, EtcdHeaders headers, OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
         this.headers = headers;
@@ -55,7 +55,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
                 access, caller, ClientWatch.startOf(request), ByteStrings.of(request.getRangeEnd()));
     }
 
-    Headers headers() {
+    EtcdHeaders headers() {
         return headers;
     }
 

@@ -10,8 +10,8 @@ import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -2,8 +2,8 @@ package io.jangada.server.auth;
 
 import io.grpc.Status;
 import io.jangada.kv.model.KvException;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

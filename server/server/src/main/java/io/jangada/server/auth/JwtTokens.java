@@ -3,8 +3,8 @@ package io.jangada.server.auth;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class JwtTokens implements Tokens {
     private final long ttlSeconds;
     private final InstantSource clock;
     /** The signed tokens of recent calls, because checking a signature takes long. */
-    private final Map<Digest, Checked> checked = new ConcurrentHashMap<>();
+    private final Map<TextDigest, Checked> checked = new ConcurrentHashMap<>();
 
     private record Checked(TokenClaims claims, long notBefore, long expiresAt) {}
 
@@ -107,7 +107,7 @@ final class JwtTokens implements Tokens {
 
     @Override
     public @Nullable TokenClaims check(String token, AuthState state) {
-        Digest digest = Digest.of(token);
+        TextDigest digest = TextDigest.of(token);
         Checked known = checked.get(digest);
         if (known == null) {
             known = parse(token);

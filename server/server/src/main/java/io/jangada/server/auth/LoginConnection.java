@@ -1,6 +1,6 @@
 package io.jangada.server.auth;
 
-import io.jangada.server.grpc.IncomingCall;
+import io.jangada.server.net.IncomingCall;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,7 +14,7 @@ public final class LoginConnection {
     private static final AttributeKey<LoginConnection> KEY = AttributeKey.valueOf(LoginConnection.class, "logins");
 
     private final String address;
-    private final AtomicReference<@Nullable Digest> accepted = new AtomicReference<>();
+    private final AtomicReference<@Nullable TextDigest> accepted = new AtomicReference<>();
     private volatile boolean failed;
 
     LoginConnection(String address) {
@@ -35,17 +35,17 @@ public final class LoginConnection {
     }
 
     /** Returns the identity of a user at the address of this connection. */
-    Digest sourceOf(String user) {
-        return Digest.of(address + " " + user);
+    TextDigest sourceOf(String user) {
+        return TextDigest.of(address + " " + user);
     }
 
-    void record(Digest source, boolean succeeded) {
+    void record(TextDigest source, boolean succeeded) {
         accepted.set(succeeded ? source : null);
         failed = !succeeded;
     }
 
     /** Returns whether the last login was a successful one of this source. Returns true only once for each success. */
-    boolean takeSuccessOf(Digest source) {
+    boolean takeSuccessOf(TextDigest source) {
         return source.equals(accepted.getAndSet(null));
     }
 

@@ -1,6 +1,6 @@
 package io.jangada.server.auth;
 
-import io.jangada.server.memory.Budget;
+import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,11 +24,11 @@ final class LoginLimit {
     private static final long ENTRY_BYTES = 112;
 
     private final LongSupplier nanoClock;
-    private final Budget budget;
-    private final Map<Digest, Failures> failures = new LinkedHashMap<>(16, 0.75f, true);
+    private final ClientBudget budget;
+    private final Map<TextDigest, Failures> failures = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Creates an empty limit. The clock returns nanoseconds. */
-    LoginLimit(LongSupplier nanoClock, Budget budget) {
+    LoginLimit(LongSupplier nanoClock, ClientBudget budget) {
         this.budget = budget;
         this.nanoClock = nanoClock;
     }
@@ -43,7 +43,7 @@ final class LoginLimit {
     }
 
     /** Returns whether a login may be tried now. */
-    synchronized boolean permits(Digest source) {
+    synchronized boolean permits(TextDigest source) {
         Failures known = failures.get(source);
         if (known == null) {
             return true;
@@ -56,7 +56,7 @@ final class LoginLimit {
     }
 
     /** Records the result of a login. */
-    synchronized void record(Digest source, boolean succeeded) {
+    synchronized void record(TextDigest source, boolean succeeded) {
         if (succeeded) {
             remove(source);
             return;
@@ -71,7 +71,7 @@ final class LoginLimit {
         }
     }
 
-    private void remove(Digest source) {
+    private void remove(TextDigest source) {
         if (failures.remove(source) != null) {
             budget.addShared(-ENTRY_BYTES);
         }

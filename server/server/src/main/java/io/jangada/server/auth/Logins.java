@@ -2,8 +2,8 @@ package io.jangada.server.auth;
 
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;

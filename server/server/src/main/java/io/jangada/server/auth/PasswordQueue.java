@@ -1,7 +1,7 @@
 package io.jangada.server.auth;
 
-import io.jangada.server.error.Limit;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.Limit;
+import io.jangada.server.net.ServerException;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;

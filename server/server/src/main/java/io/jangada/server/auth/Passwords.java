@@ -2,9 +2,9 @@ package io.jangada.server.auth;
 
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.error.ServerException;
-import io.jangada.server.memory.Budget;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +26,7 @@ public final class Passwords {
 
     private final PasswordQueue queue;
     /** The number of unfinished checks of each user at each address. */
-    private final Map<Digest, Integer> unfinished = new ConcurrentHashMap<>();
+    private final Map<TextDigest, Integer> unfinished = new ConcurrentHashMap<>();
 
     private final LoginLimit ofUsers;
     /** Separate records, so that logins with invented names cannot displace those of users. */
@@ -35,7 +35,7 @@ public final class Passwords {
     private final RecentPasswords recent = new RecentPasswords();
     private final BiPredicate<String, String> matcher;
 
-    public Passwords(Budget budget) {
+    public Passwords(ClientBudget budget) {
         this(
                 PasswordHash::matches,
                 Executors.newCachedThreadPool(task -> {
@@ -48,7 +48,7 @@ public final class Passwords {
     }
 
     /** @param matcher returns whether a password has a hash */
-    Passwords(BiPredicate<String, String> matcher, Executor threads, LongSupplier nanoClock, Budget budget) {
+    Passwords(BiPredicate<String, String> matcher, Executor threads, LongSupplier nanoClock, ClientBudget budget) {
         this.ofUsers = new LoginLimit(nanoClock, budget);
         this.ofOtherNames = new LoginLimit(nanoClock, budget);
         this.matcher = matcher;
@@ -89,14 +89,14 @@ public final class Passwords {
     /** One login. */
     private final class Check {
         private final LoginLimit limit;
-        private final Digest source;
+        private final TextDigest source;
         private final String password;
         private final String hash;
         private final LoginConnection connection;
         /** True while the client can know that its password is no recent one, but the limit has not counted that. */
         private final AtomicBoolean uncounted = new AtomicBoolean();
 
-        Check(LoginLimit limit, Digest source, String password, String hash, LoginConnection connection) {
+        Check(LoginLimit limit, TextDigest source, String password, String hash, LoginConnection connection) {
             this.limit = limit;
             this.source = source;
             this.password = password;

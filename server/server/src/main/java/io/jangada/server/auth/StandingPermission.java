@@ -9,7 +9,7 @@ import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.RangeRequest;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.ServerException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -26,7 +26,7 @@ record TokenClaims(String user, long revision, @Nullable String credential) {
 
     /** The stored hash contains a random salt, so its digest does not help to guess the password. */
     private static String credentialOf(User user) {
-        return Digest.of(user.since() + " " + user.passwordHash()).hex();
+        return TextDigest.of(user.since() + " " + user.passwordHash()).hex();
     }
 
     /** Returns whether the user still has the password for which the token was issued. */

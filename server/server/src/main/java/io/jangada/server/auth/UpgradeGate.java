@@ -2,10 +2,10 @@ package io.jangada.server.auth;
 
 import io.grpc.Status;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.server.error.ExplainedException;
-import io.jangada.server.member.ClusterView;
-import io.jangada.server.member.Member;
-import io.jangada.server.member.MemberAddress;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.Member;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.net.ExplainedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;

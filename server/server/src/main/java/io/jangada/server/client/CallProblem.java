@@ -67,7 +67,7 @@ public final class CallProblem {
     }
 
     /** Returns the endpoint, followed by the reason if it is another one than that no server listens there. */
-    public static String unreachable(Endpoint endpoint, Throwable failure) {
+    public static String unreachable(ServerEndpoint endpoint, Throwable failure) {
         String reason = unreachable(failure);
         return reason.equals(NO_SERVER) ? endpoint.toString() : endpoint + " (" + reason + ")";
     }
@@ -84,7 +84,7 @@ public final class CallProblem {
     }
 
     /** Returns the error message of the server, or that the connection was lost. */
-    public static String message(Endpoint endpoint, StatusRuntimeException failure) {
+    public static String message(ServerEndpoint endpoint, StatusRuntimeException failure) {
         return lostConnection(failure)
                 ? "the connection to " + endpoint + " was lost"
                 : String.valueOf(failure.getStatus().getDescription());

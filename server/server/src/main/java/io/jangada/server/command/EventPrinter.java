@@ -1,6 +1,6 @@
 package io.jangada.server.command;
 
-import io.jangada.server.run.ServerEvents;
+import io.jangada.server.cluster.ServerEvents;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +17,12 @@ final class EventPrinter implements ServerEvents {
 
     @Override
     public void serving() {
-        print(new NodeEvent.Serving());
+        print(new ProcessEvent.Serving());
     }
 
     @Override
     public void leader(String leader, long term) {
-        print(new NodeEvent.Leader(leader, term));
+        print(new ProcessEvent.Leader(leader, term));
     }
 
     @Override
@@ -35,7 +35,7 @@ final class EventPrinter implements ServerEvents {
         exit.request(ExitCode.NODE_FAILED);
     }
 
-    private void print(NodeEvent event) {
+    private void print(ProcessEvent event) {
         PrintStream stream = out;
         if (stream != null) {
             stream.println(event.line());

@@ -1,7 +1,7 @@
 package io.jangada.server.command;
 
-import io.jangada.server.run.JangadaServer;
-import io.jangada.server.run.StartException;
+import io.jangada.server.JangadaServer;
+import io.jangada.server.config.StartException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

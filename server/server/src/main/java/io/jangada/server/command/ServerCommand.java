@@ -1,9 +1,9 @@
 package io.jangada.server.command;
 
+import io.jangada.server.JangadaServer;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
-import io.jangada.server.run.JangadaServer;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.concurrent.Callable;

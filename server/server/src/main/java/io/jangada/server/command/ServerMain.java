@@ -1,6 +1,6 @@
 package io.jangada.server.command;
 
-import io.jangada.server.run.NameCache;
+import io.jangada.server.net.NameCache;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import picocli.CommandLine;

@@ -8,9 +8,9 @@ import io.jangada.etcd.rpc.MemberListRequest;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.StatusRequest;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.JangadaServer;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.config.ConfigReader;
-import io.jangada.server.run.JangadaServer;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
@@ -46,7 +46,7 @@ public final class TrainingRun {
                 ConfigReader.read(null, SettingFlags.of(line), Map.of()), new EventPrinter(null, exit))) {
             String address = "127.0.0.1:" + server.clientPort();
             KVGrpc.KVBlockingStub client =
-                    Endpoint.parse(address, Duration.ofSeconds(20)).kv();
+                    ServerEndpoint.parse(address, Duration.ofSeconds(20)).kv();
             ByteString key = ByteString.copyFromUtf8("key");
             client.put(PutRequest.newBuilder().setKey(key).setValue(key).build());
             client.range(RangeRequest.newBuilder().setKey(key).build());

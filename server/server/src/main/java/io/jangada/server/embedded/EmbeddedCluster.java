@@ -1,13 +1,13 @@
 package io.jangada.server.embedded;
 
 import io.jangada.LocalNetwork;
+import io.jangada.server.Embedding;
+import io.jangada.server.JangadaServer;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
-import io.jangada.server.run.Embedding;
-import io.jangada.server.run.JangadaServer;
-import io.jangada.server.run.StartException;
+import io.jangada.server.config.StartException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.jangada.server.embedded;
 
-import io.jangada.server.run.ServerEvents;
+import io.jangada.server.cluster.ServerEvents;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

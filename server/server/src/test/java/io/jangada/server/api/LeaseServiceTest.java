@@ -26,8 +26,8 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Lease;
 import io.jangada.server.api.LeaseRenewals.Renewal;
-import io.jangada.server.gateway.LeaderWatch;
-import io.jangada.server.gateway.RequestGateway;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.LeaderWatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +137,7 @@ class LeaseServiceTest {
             grant(id, 30);
         }
         LeaseRenewals batching = new LeaseRenewals(
-                new RequestGateway<>(port.node(), new LeaderWatch(port.node()), 100), Duration.ofSeconds(60));
+                new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100), Duration.ofSeconds(60));
         port.node().lead(NodeId.NONE, 4);
         port.node().failNext(new NotLeaderException(NodeId.NONE));
         int before = port.node().calls();

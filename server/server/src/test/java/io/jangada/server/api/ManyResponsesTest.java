@@ -15,11 +15,11 @@ import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchProgressRequest;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
-import io.jangada.server.error.Limit;
-import io.jangada.server.memory.Budget;
-import io.jangada.server.memory.Budget.Use;
-import io.jangada.server.memory.Charge;
-import io.jangada.server.web.Http2Frames;
+import io.jangada.server.net.Charge;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.Http2Frames;
+import io.jangada.server.net.Limit;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,7 +42,7 @@ class ManyResponsesTest {
             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))
             .build();
 
-    private final Budget budget = new Budget(16 << 20);
+    private final ClientBudget budget = new ClientBudget(16 << 20);
     private final TestPort port = new TestPort(budget);
     private final List<Socket> sockets = new ArrayList<>();
 

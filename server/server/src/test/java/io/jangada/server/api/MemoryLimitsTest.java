@@ -26,9 +26,9 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.etcd.rpc.TxnRequest;
-import io.jangada.server.error.Limit;
-import io.jangada.server.memory.Budget;
-import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.Limit;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ class MemoryLimitsTest {
             EVERYTHING.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND).build();
 
     /** A response may use 28 MiB, that is, pairs of 14 MiB, because each pair exists twice. */
-    private final TestPort port = new TestPort(new Budget(32 * MIB));
+    private final TestPort port = new TestPort(new ClientBudget(32 * MIB));
 
     /** With one thread there is one connection, and requests arrive in the order in which they were sent. */
     private final ClientFactory connection =
@@ -249,7 +249,7 @@ class MemoryLimitsTest {
     }
 
     /** Waits until no call holds memory: the server ends a call shortly after its client. */
-    static void awaitFree(Budget budget) throws InterruptedException {
+    static void awaitFree(ClientBudget budget) throws InterruptedException {
         long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
         while (budget.usedBytes(Use.REQUESTS) != 0 || budget.usedBytes(Use.WORK) != 0) {
             assertThat(System.nanoTime() - deadline)

@@ -25,7 +25,7 @@ import io.jangada.etcd.lock.LockProto;
 import io.jangada.etcd.rpc.RpcProto;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.auth.AuthState;
-import io.jangada.server.member.MemberAddress;
+import io.jangada.server.cluster.MemberAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

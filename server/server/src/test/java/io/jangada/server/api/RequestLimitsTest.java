@@ -13,10 +13,10 @@ import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
-import io.jangada.server.error.Limit;
-import io.jangada.server.memory.Budget;
-import io.jangada.server.memory.Budget.Use;
-import io.jangada.server.web.Http2Frames;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.Http2Frames;
+import io.jangada.server.net.Limit;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends requests that are small on the wire, malformed, or too many for a budget of 16 MiB. */
 class RequestLimitsTest {
-    private final Budget budget = new Budget(16 << 20);
+    private final ClientBudget budget = new ClientBudget(16 << 20);
     private final TestPort port = new TestPort(budget);
 
     @AfterEach

@@ -10,21 +10,21 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.server.ClientPort;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.FakeNode;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
-import io.jangada.server.gateway.FakeNode;
-import io.jangada.server.gateway.LeaderWatch;
-import io.jangada.server.gateway.MembershipGateway;
-import io.jangada.server.gateway.RequestGateway;
-import io.jangada.server.member.ClusterView;
-import io.jangada.server.member.MemberAddress;
-import io.jangada.server.memory.Budget;
-import io.jangada.server.run.ClientPort;
+import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,26 +38,26 @@ public final class TestPort implements AutoCloseable {
     private final KeyValueStore store = KeyValueStore.inMemory();
     private final FakeNode<KvResponse> node = new FakeNode<>(SELF, store);
     private final ReadPool readPool = new ReadPool(2, 100);
-    private final Budget memory;
+    private final ClientBudget memory;
     private final AccessControl access =
             new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5))), false);
     private final ClientPort port;
 
     public TestPort() {
-        this(Budget.ofThisMachine(), WebOrigins.NONE);
+        this(ClientBudget.ofThisMachine(), WebOrigins.NONE);
     }
 
     /** Creates a port that accepts requests of these web pages. */
     public TestPort(WebOrigins webOrigins) {
-        this(Budget.ofThisMachine(), webOrigins);
+        this(ClientBudget.ofThisMachine(), webOrigins);
     }
 
     /** Creates a port with this budget. */
-    TestPort(Budget memory) {
+    TestPort(ClientBudget memory) {
         this(memory, WebOrigins.NONE);
     }
 
-    private TestPort(Budget memory, WebOrigins webOrigins) {
+    private TestPort(ClientBudget memory, WebOrigins webOrigins) {
         this.memory = memory;
         store.responses().enable();
         node.become(members(0x9));
@@ -66,14 +66,14 @@ public final class TestPort implements AutoCloseable {
         ServerLimits limits = new ServerLimits(
                 Duration.ofSeconds(5), Duration.ofSeconds(1), 1_572_864, 100, Duration.ofMillis(200), webOrigins, 0);
         LeaderWatch watch = new LeaderWatch(node);
-        RequestGateway<KvResponse> gateway = new RequestGateway<>(node, watch, limits.maxPendingRequests());
+        ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, limits.maxPendingRequests());
         Backend backend = new Backend(
                 node,
                 store,
                 clusterView,
                 watch,
-                gateway,
-                new MembershipGateway(node, watch),
+                requests,
+                new MembershipRequests(node, watch),
                 readPool,
                 access,
                 limits,
@@ -103,7 +103,7 @@ public final class TestPort implements AutoCloseable {
         return node;
     }
 
-    Budget memory() {
+    ClientBudget memory() {
         return memory;
     }
 

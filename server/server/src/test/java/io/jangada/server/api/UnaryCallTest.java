@@ -10,13 +10,13 @@ import io.grpc.stub.ServerCalls;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
-import io.jangada.server.grpc.GrpcLimits;
-import io.jangada.server.grpc.GrpcServices;
-import io.jangada.server.memory.Budget;
-import io.jangada.server.memory.Budget.Use;
-import io.jangada.server.web.ClientLimits;
-import io.jangada.server.web.WebAddress;
-import io.jangada.server.web.WebServer;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
+import io.jangada.server.net.ClientLimits;
+import io.jangada.server.net.GrpcLimits;
+import io.jangada.server.net.GrpcServices;
+import io.jangada.server.net.HttpAddress;
+import io.jangada.server.net.HttpServer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -35,10 +35,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a call ends with an error that explains it, wherever and with whatever exception it fails. */
 class UnaryCallTest {
-    private final Budget memory = Budget.ofThisMachine();
+    private final ClientBudget memory = ClientBudget.ofThisMachine();
     private final CallLimits limits = new CallLimits(Duration.ofSeconds(5), Duration.ZERO);
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private @Nullable WebServer server;
+    private @Nullable HttpServer server;
 
     @AfterEach
     void close() {
@@ -149,9 +149,9 @@ class UnaryCallTest {
                 .build();
         GrpcServices services = new GrpcServices(
                 name -> puts, new GrpcLimits(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf));
-        server = WebServer.start(
+        server = HttpServer.start(
                 eventLoops,
-                List.of(new WebAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
+                List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
                 exchange -> Objects.requireNonNull(services.begin(exchange)),
                 ClientLimits.ofThisMachine(memory));
         return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port())

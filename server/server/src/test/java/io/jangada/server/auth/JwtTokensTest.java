@@ -9,7 +9,7 @@ import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
-import io.jangada.server.error.ServerException;
+import io.jangada.server.net.ServerException;
 import io.jangada.transport.x509.Der;
 import java.io.IOException;
 import java.math.BigInteger;

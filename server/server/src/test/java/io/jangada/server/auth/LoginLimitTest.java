@@ -2,8 +2,8 @@ package io.jangada.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.memory.Budget;
-import io.jangada.server.memory.Budget.Use;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 /** Tests that failed logins slow down only the user and the address that they concern. */
 class LoginLimitTest {
     private final AtomicLong now = new AtomicLong();
-    private final Budget budget = new Budget(64 << 20);
+    private final ClientBudget budget = new ClientBudget(64 << 20);
     private final LoginLimit limit = new LoginLimit(now::get, budget);
 
-    private static Digest source(String user, String address) {
+    private static TextDigest source(String user, String address) {
         return new LoginConnection(address).sourceOf(user);
     }
 

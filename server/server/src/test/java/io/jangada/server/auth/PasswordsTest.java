@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.Bytes;
-import io.jangada.server.error.ServerError;
-import io.jangada.server.memory.Budget;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ServerError;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ class PasswordsTest {
             },
             threads::add,
             () -> 0,
-            new Budget(1 << 20));
+            new ClientBudget(1 << 20));
 
     private CompletableFuture<?> start(String user, String password, LoginConnection from) {
         return passwords.check(user, password, STATE, from);

@@ -39,8 +39,8 @@ final class MembershipChangeGenerator {
             }
         }
         MembershipChange change = MembershipChange.of(steps.values().toArray(new MembershipStep[0]));
-        boolean namesWitness = change.steps().stream().anyMatch(Version::namesWitness);
-        if (namesWitness && world.roster().versionOf(at.id()) == Version.FIRST_RELEASE) {
+        boolean namesWitness = change.steps().stream().anyMatch(AnnouncedVersion::namesWitness);
+        if (namesWitness && world.roster().versionOf(at.id()) == AnnouncedVersion.FIRST_RELEASE) {
             return null;
         }
         if (chance.chance(0.4)) {
@@ -48,7 +48,7 @@ final class MembershipChangeGenerator {
             change = change.ifAt(chance.chance(0.85) ? present : present + 1);
         }
         // A forced change skips the check of the members' versions.
-        boolean mayForce = !namesWitness || !world.roster().has(Version.FIRST_RELEASE);
+        boolean mayForce = !namesWitness || !world.roster().has(AnnouncedVersion.FIRST_RELEASE);
         return mayForce && chance.chance(0.1) ? change.forced() : change;
     }
 

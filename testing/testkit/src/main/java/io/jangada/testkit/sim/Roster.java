@@ -19,7 +19,7 @@ final class Roster {
     private final SimRandom chance;
     private final List<NodeId> ids;
     private final Set<NodeId> witnesses = new HashSet<>();
-    private final Map<NodeId, Version> versions = new HashMap<>();
+    private final Map<NodeId, AnnouncedVersion> versions = new HashMap<>();
     private final Membership initial;
     private final int promotionRounds;
 
@@ -37,7 +37,7 @@ final class Roster {
         first.forEach(node -> infos.put(node, describe(node, "")));
         this.initial = Membership.ofVoters(infos);
         if (plan.has(Activity.MIXED_VERSIONS)) {
-            List<Version> able = List.of(Version.values()).stream()
+            List<AnnouncedVersion> able = List.of(AnnouncedVersion.values()).stream()
                     .filter(version -> version.reads(initial))
                     .toList();
             first.forEach(node -> versions.put(node, chance.pick(able)));
@@ -108,20 +108,20 @@ final class Roster {
                 plan.operations().durableFirst());
     }
 
-    Version versionOf(NodeId node) {
-        return versions.getOrDefault(node, Version.CURRENT);
+    AnnouncedVersion versionOf(NodeId node) {
+        return versions.getOrDefault(node, AnnouncedVersion.CURRENT);
     }
 
     /** Returns whether a node has this version. */
-    boolean has(Version version) {
+    boolean has(AnnouncedVersion version) {
         return versions.containsValue(version);
     }
 
     /** Upgrades some of the nodes that restart. Returns whether it has upgraded this one. */
     boolean restarts(NodeId node) {
-        Version before = versionOf(node);
-        if (before != Version.CURRENT && chance.chance(0.3)) {
-            versions.put(node, chance.chance(0.3) ? Version.SECOND_RELEASE : Version.CURRENT);
+        AnnouncedVersion before = versionOf(node);
+        if (before != AnnouncedVersion.CURRENT && chance.chance(0.3)) {
+            versions.put(node, chance.chance(0.3) ? AnnouncedVersion.SECOND_RELEASE : AnnouncedVersion.CURRENT);
         }
         return versionOf(node) != before;
     }

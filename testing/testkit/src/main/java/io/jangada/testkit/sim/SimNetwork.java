@@ -180,9 +180,9 @@ final class SimNetwork {
         Attachment other = attachments.get(peer);
         if (groups != null && other != null && receivers.containsKey(peer) && acceptEachOther(node, peer)) {
             world.trace().on(node, peer.value(), () -> "connected to " + peer);
-            Version own = world.roster().versionOf(node);
+            AnnouncedVersion own = world.roster().versionOf(node);
             // A node with an old version does not know what later versions add to the greeting.
-            Version common = own.min(world.roster().versionOf(peer));
+            AnnouncedVersion common = own.min(world.roster().versionOf(peer));
             if (common != own) {
                 world.stats().deed(Deed.OLDER_PEER);
             }
@@ -338,7 +338,7 @@ final class SimNetwork {
                             () -> (isChecked(group) ? "" : "g" + group + " ") + message.from() + "> "
                                     + MessageText.of(message));
         }
-        Version version = world.roster().versionOf(message.to());
+        AnnouncedVersion version = world.roster().versionOf(message.to());
         if (isChecked(group) && !version.reads(message)) {
             world.checks()
                     .report(new SafetyViolation(

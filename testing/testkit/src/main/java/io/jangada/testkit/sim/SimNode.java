@@ -135,7 +135,7 @@ final class SimNode {
             return;
         }
         retired = false;
-        NodeStart.Stores stores = new NodeStart(id, disk, world).open();
+        SimNodeStart.Stores stores = new SimNodeStart(id, disk, world).open();
         if (stores == null) {
             return;
         }

@@ -118,18 +118,18 @@ final class SimRestores {
      */
     private boolean mayMissOlderMember(ObservedProcess process) {
         Roster roster = world.roster();
-        if (!roster.has(Version.FIRST_RELEASE) && !roster.has(Version.SECOND_RELEASE)) {
+        if (!roster.has(AnnouncedVersion.FIRST_RELEASE) && !roster.has(AnnouncedVersion.SECOND_RELEASE)) {
             return false;
         }
         boolean knows = false;
         for (PeerProgress peer : process.node().progress()) {
             NodeId node = peer.node();
-            knows |= roster.versionOf(node) != Version.CURRENT
+            knows |= roster.versionOf(node) != AnnouncedVersion.CURRENT
                     && peer.matchIndex() > 0
                     && process.host().isGreetedBy(node)
                     && process.node().status().raft().currentMembership().isMember(node);
         }
-        return !knows || roster.versionOf(process.id()) != Version.CURRENT;
+        return !knows || roster.versionOf(process.id()) != AnnouncedVersion.CURRENT;
     }
 
     private List<Integer> recordWrites(SimStateMachine state) {

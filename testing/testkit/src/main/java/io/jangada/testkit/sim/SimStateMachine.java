@@ -46,7 +46,7 @@ sealed class SimStateMachine implements StateMachine<Long> {
 
     private final TreeMap<Integer, Long> registers = new TreeMap<>();
     private final TimerState timers;
-    private final SessionState sessions;
+    private final SimSessionTable sessions;
     private final StateStore store;
     /** The position of the state at the start; null unless the node has asked for it and the state is durable. */
     private @Nullable LogPosition recovered;
@@ -65,7 +65,7 @@ sealed class SimStateMachine implements StateMachine<Long> {
         this.world = world;
         this.store = store;
         this.timers = new TimerState(node, world);
-        this.sessions = new SessionState(world, this::execute);
+        this.sessions = new SimSessionTable(world, this::execute);
         this.checks = world.checks();
         this.ballastBytes = world.plan().operations().ballastBytes();
         this.alwaysWhole = world.plan().has(Activity.SLOW_SNAPSHOTS);
@@ -296,7 +296,7 @@ sealed class SimStateMachine implements StateMachine<Long> {
         return timers;
     }
 
-    SessionState sessions() {
+    SimSessionTable sessions() {
         return sessions;
     }
 

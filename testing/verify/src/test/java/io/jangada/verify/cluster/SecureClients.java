@@ -7,8 +7,8 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
-import io.jangada.server.client.Connection;
-import io.jangada.server.client.Endpoint;
+import io.jangada.server.client.EndpointConnection;
+import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.client.ServerTrust;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ final class SecureClients implements AutoCloseable {
     }
 
     private void keepConnections(String key) {
-        List<Connection> connections =
+        List<EndpointConnection> connections =
                 endpoints.stream().map(endpoint -> connect(endpoint)).toList();
         try {
             for (int serial = 0; !stopped; serial++) {
@@ -118,21 +118,21 @@ final class SecureClients implements AutoCloseable {
                 putAndRead(writer, reader, key, "value-" + serial, withKeptConnections);
             }
         } finally {
-            connections.forEach(Connection::close);
+            connections.forEach(EndpointConnection::close);
         }
     }
 
     private void connectEachTime(String key) {
         for (int serial = 0; !stopped; serial++) {
-            try (Connection writer = connect(endpoints.get(serial % endpoints.size()));
-                    Connection reader = connect(endpoints.get((serial + 1) % endpoints.size()))) {
+            try (EndpointConnection writer = connect(endpoints.get(serial % endpoints.size()));
+                    EndpointConnection reader = connect(endpoints.get((serial + 1) % endpoints.size()))) {
                 putAndRead(writer.channel(), reader.channel(), key, "value-" + serial, withNewConnections);
             }
         }
     }
 
-    private Connection connect(String endpoint) {
-        return Endpoint.parse(endpoint, certificates, LIMIT).connect();
+    private EndpointConnection connect(String endpoint) {
+        return ServerEndpoint.parse(endpoint, certificates, LIMIT).connect();
     }
 
     private void putAndRead(Channel writer, Channel reader, String key, String value, AtomicLong done) {

@@ -17,22 +17,22 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.server.ClientPort;
 import io.jangada.server.api.Backend;
 import io.jangada.server.api.ReadPool;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Settings;
 import io.jangada.server.config.TlsSettings;
-import io.jangada.server.gateway.LeaderWatch;
-import io.jangada.server.gateway.MembershipGateway;
-import io.jangada.server.gateway.RequestGateway;
-import io.jangada.server.member.ClusterView;
-import io.jangada.server.member.Identity;
-import io.jangada.server.memory.Budget;
-import io.jangada.server.run.ClientPort;
+import io.jangada.server.net.ClientBudget;
 import io.jangada.verify.fuzz.Pieces.Piece;
 import io.jangada.verify.process.Waiting;
 import java.io.ByteArrayOutputStream;
@@ -65,7 +65,7 @@ abstract class ClientPortTarget implements FuzzTarget {
 
     private final KeyValueStore store = KeyValueStore.inMemory();
     private final ReadPool readPool = new ReadPool(1, 100);
-    private final Budget budget = Budget.ofThisMachine();
+    private final ClientBudget budget = ClientBudget.ofThisMachine();
     private final AtomicReference<@Nullable AssertionError> logged = new AtomicReference<>();
     private final Logger log = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
     private final AppenderBase<ILoggingEvent> appender = new ExceptionAppender();
@@ -121,8 +121,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                         .raft()
                         .membership()),
                 watch,
-                new RequestGateway<>(node, watch, 1_000),
-                new MembershipGateway(node, watch),
+                new ClusterRequests<>(node, watch, 1_000),
+                new MembershipRequests(node, watch),
                 readPool,
                 new AccessControl(store, Tokens.of(config.security().tokens()), false),
                 config.limits(),
@@ -235,7 +235,7 @@ abstract class ClientPortTarget implements FuzzTarget {
             Waiting.until(
                     "closed connections have released their memory",
                     Duration.ofSeconds(60),
-                    () -> Stream.of(Budget.Use.values()).allMatch(use -> budget.usedBytes(use) == 0),
+                    () -> Stream.of(ClientBudget.Use.values()).allMatch(use -> budget.usedBytes(use) == 0),
                     () -> "");
         } finally {
             log.detachAppender(appender);

@@ -2,7 +2,7 @@ package io.jangada.verify.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.server.command.etcd.EtcdParser;
+import io.jangada.server.command.EtcdParser;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;

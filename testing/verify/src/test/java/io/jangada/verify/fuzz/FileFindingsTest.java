@@ -17,7 +17,7 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.server.backup.BackupInfo;
+import io.jangada.server.data.BackupInfo;
 import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.LogInspection;
 import io.jangada.storage.PortableSnapshot;

@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DynamicMessage;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.jangada.server.json.JsonParser;
+import io.jangada.server.net.JsonParser;
 import io.jangada.verify.fuzz.Pieces.Piece;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.BundleParsers;
 import io.jangada.api.ClusterId;
-import io.jangada.server.member.Identity;
-import io.jangada.server.member.IdentityFile;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.data.IdentityFile;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.verify.fuzz.Pieces.Piece;

@@ -6,10 +6,10 @@ import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.remote.wire.FailureKind;
+import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameReader;
 import io.jangada.remote.wire.FrameType;
 import io.jangada.remote.wire.FrameWriter;
-import io.jangada.remote.wire.Message;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.SessionCommand;
@@ -72,8 +72,8 @@ final class RemoteTarget implements FuzzTarget {
         }
 
         @Override
-        public void receive(long request, Message message) {
-            if (message instanceof Message.Command command) {
+        public void receive(long request, FrameBody message) {
+            if (message instanceof FrameBody.Command command) {
                 sessions.apply(++index, 1, command.payload().bytes());
             }
         }
@@ -91,21 +91,21 @@ final class RemoteTarget implements FuzzTarget {
     public List<byte[]> startInputs() throws IOException {
         Payload text = new Payload("abc".getBytes(UTF_8));
         byte[] requests = connection(
-                new Message.Hello(1, 1, "group"),
-                new Message.Ping(),
+                new FrameBody.Hello(1, 1, "group"),
+                new FrameBody.Ping(),
                 command(SessionCommand.open(1)),
                 command(SessionCommand.of(1, 1, 0, 2, text.bytes())),
                 command(SessionCommand.keepAlive(1, 0, 3)),
                 command(SessionCommand.setLimits(SessionLimits.DEFAULT.withMaxSessions(2), 4)),
                 command(SessionCommand.close(2, 5)),
-                new Message.Query(ReadLevel.boundedStale(Duration.ofSeconds(1)), text));
+                new FrameBody.Query(ReadLevel.boundedStale(Duration.ofSeconds(1)), text));
         byte[] replies = connection(
-                new Message.Welcome(1, Samples.ONE, 1_000),
-                new Message.Refusal("no"),
-                new Message.View(2, Samples.TWO, List.of("a:1", "[::1]:2")),
-                new Message.Result(text),
-                new Message.SessionStatus(new SessionReply.Opened<>(1, 1_000)),
-                new Message.Failure(FailureKind.OVERLOADED, "later"));
+                new FrameBody.Welcome(1, Samples.ONE, 1_000),
+                new FrameBody.Refusal("no"),
+                new FrameBody.View(2, Samples.TWO, List.of("a:1", "[::1]:2")),
+                new FrameBody.Result(text),
+                new FrameBody.SessionStatus(new SessionReply.Opened<>(1, 1_000)),
+                new FrameBody.Failure(FailureKind.OVERLOADED, "later"));
         Receiver receiver = new Receiver();
         new FrameReader().read(Unpooled.wrappedBuffer(requests), receiver);
         return List.of(
@@ -116,13 +116,13 @@ final class RemoteTarget implements FuzzTarget {
                 Pieces.join(Pieces.piece(SNAPSHOT, receiver.snapshot()), Pieces.piece(0, requests)));
     }
 
-    private static Message command(byte[] bytes) {
-        return new Message.Command(1_000, new Payload(bytes));
+    private static FrameBody command(byte[] bytes) {
+        return new FrameBody.Command(1_000, new Payload(bytes));
     }
 
-    private static byte[] connection(Message... messages) {
+    private static byte[] connection(FrameBody... messages) {
         ByteBuf out = FrameWriter.preface(Unpooled.buffer());
-        for (Message message : messages) {
+        for (FrameBody message : messages) {
             FrameWriter.frame(out, 1, message);
         }
         return ByteBufUtil.getBytes(out);

@@ -7,7 +7,7 @@ import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.watch.Watch;
-import io.jangada.server.run.ExpiredLeases;
+import io.jangada.server.cluster.LeaseTimekeeper;
 import io.jangada.testkit.sim.LocalNodeProcess;
 import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
@@ -16,14 +16,14 @@ import java.util.concurrent.Future;
 
 /** A simulated server without network ports: the production node with its store and the revocation of leases. */
 final class KvMember implements SimProcess {
-    private static final long PAUSE_NANOS = ExpiredLeases.PAUSE.toNanos();
+    private static final long PAUSE_NANOS = LeaseTimekeeper.PAUSE.toNanos();
 
     private final PlantedBug bug;
     private final String name;
     private final KeyValueStore store;
     private final KvStateMachine stateMachine;
     private final SimProcess process;
-    private final ExpiredLeases expired;
+    private final LeaseTimekeeper expired;
     private long nextCheckNanos = Long.MIN_VALUE;
 
     /** Starts a member on this machine. */
@@ -34,7 +34,7 @@ final class KvMember implements SimProcess {
                 new MemoryEngine(), new ForwardClock(machine.clock(), bug == PlantedBug.FAST_LEASES ? 2 : 1)::nanoTime);
         stateMachine = new KvStateMachine(machine.stateMachine(), store);
         process = LocalNodeProcess.start(machine.withStateMachine(stateMachine));
-        expired = new ExpiredLeases(
+        expired = new LeaseTimekeeper(
                 process.node(), store.leases(), machine.config().timing());
     }
 

@@ -52,8 +52,8 @@ public final class KvScenarios {
 
     private static List<Scenario> withSnapshots() {
         return List.of(
-                SnapshotScenarios.laggingServer(),
-                SnapshotScenarios.size(),
+                KvSnapshotScenarios.laggingServer(),
+                KvSnapshotScenarios.size(),
                 new SpeedScenario(SMALL).named(LabPart.KV_SNAPSHOTS, "Speed4B"),
                 new GenericScenario(1, 5, Net.RELIABLE, Restarts.CRASH, Partitions.NONE, SMALL, Keys.OWN)
                         .named(LabPart.KV_SNAPSHOTS, "SnapshotRecover4B"),

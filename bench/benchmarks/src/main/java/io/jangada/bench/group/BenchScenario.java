@@ -1,0 +1,42 @@
+package io.jangada.bench.group;
+
+import io.jangada.bench.report.Table;
+import java.io.IOException;
+import java.util.Locale;
+
+/** A measurement of Jangada alone, whose result is one table. */
+enum BenchScenario {
+    OVERLOAD,
+    STOPPED_FOLLOWER,
+    SLOW_DISK,
+    CATCH_UP,
+    SNAPSHOT,
+    LEADER_CHANGE,
+    PAYLOAD,
+    OUTSTANDING,
+    MEMBERS,
+    LOG_LENGTH,
+    STORE_SIZE;
+
+    Table run(ScenarioSetup setup) throws IOException, InterruptedException {
+        return switch (this) {
+            case OVERLOAD -> Overload.run(setup);
+            case STOPPED_FOLLOWER -> new Disturbances(setup).stoppedFollower();
+            case SLOW_DISK -> new Disturbances(setup).slowDisk();
+            case CATCH_UP -> new Disturbances(setup).catchUp();
+            case SNAPSHOT -> new Disturbances(setup).snapshot();
+            case LEADER_CHANGE -> new Disturbances(setup).leaderChange();
+            case PAYLOAD -> new Sweeps(setup).payload();
+            case OUTSTANDING -> new Sweeps(setup).outstanding();
+            case MEMBERS -> new Sweeps(setup).members();
+            case LOG_LENGTH -> new Sweeps(setup).logLength();
+            case STORE_SIZE -> StoreSweep.run(setup);
+        };
+    }
+
+    /** Returns the name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

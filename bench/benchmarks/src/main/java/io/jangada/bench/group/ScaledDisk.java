@@ -1,0 +1,68 @@
+package io.jangada.bench.group;
+
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.disk.ForwardingDisk;
+import io.jangada.storage.disk.ForwardingFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/** A disk whose writes and syncs of files take a multiple of their real time. */
+final class ScaledDisk extends ForwardingDisk {
+    private final AtomicInteger factor;
+
+    ScaledDisk(Disk disk, AtomicInteger factor) {
+        super(disk);
+        this.factor = factor;
+    }
+
+    @Override
+    public DiskFile open(String name) throws IOException {
+        return new SlowFile(disk().open(name));
+    }
+
+    @Override
+    public DiskFile openForBlocks(String name) throws IOException {
+        return new SlowFile(disk().openForBlocks(name));
+    }
+
+    @Override
+    public DiskFile create(String name) throws IOException {
+        return new SlowFile(disk().create(name));
+    }
+
+    private final class SlowFile extends ForwardingFile {
+        SlowFile(DiskFile file) {
+            super(file);
+        }
+
+        @Override
+        public void write(ByteBuffer source, long position) throws IOException {
+            long begin = System.nanoTime();
+            super.write(source, position);
+            delay(begin);
+        }
+
+        @Override
+        public void force(boolean metadata) throws IOException {
+            long begin = System.nanoTime();
+            super.force(metadata);
+            delay(begin);
+        }
+
+        private void delay(long begin) {
+            long end = begin + (System.nanoTime() - begin) * factor.get();
+            boolean parked = false;
+            for (long wait = end - System.nanoTime(); wait > 0; wait = end - System.nanoTime()) {
+                LockSupport.parkNanos(wait);
+                parked = true;
+            }
+            if (parked) {
+                // The wait may have consumed a wake-up that the node has sent to its thread.
+                LockSupport.unpark(Thread.currentThread());
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.jangada.bench.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.bench.report.Table;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+final class BenchScenarioTest {
+    @Test
+    void killedFollowerRestartsWithAllCommands(@TempDir Path folder) throws Exception {
+        try (Cluster cluster = Cluster.start(Library.JANGADA, folder)) {
+            MeasuredProcess follower = cluster.followers().get(0);
+            follower.ask("begin " + Load.closed(8, 16, Integer.MAX_VALUE));
+            long commands = Load.Result.of(follower.ask("end")).operations();
+            long pid = follower.handle().pid();
+
+            follower.kill();
+            follower.restart();
+            cluster.requireEqualNodes();
+            follower.awaitApplied(commands);
+
+            assertThat(commands).isGreaterThanOrEqualTo(8);
+            assertThat(follower.handle().pid()).isNotEqualTo(pid);
+        }
+    }
+
+    @Test
+    void storeSweepReportsEachSizeAndDeletesItsFiles(@TempDir Path folder) throws Exception {
+        Table table = BenchScenario.STORE_SIZE.run(new ScenarioSetup(folder, 256, 1, 1, 8, 10_000));
+
+        assertThat(table.rows()).map(row -> row.get(0)).containsExactly(200, 2_000, 10_000);
+        assertThat(table.rows()).allSatisfy(row -> assertThat(row).hasSameSizeAs(table.columns()));
+        assertThat(folder).isEmptyDirectory();
+    }
+}

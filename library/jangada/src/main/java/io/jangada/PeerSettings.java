@@ -1,0 +1,124 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.ClusterId;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.model.NodeId;
+import io.jangada.transport.AddressReader;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.TcpTransport;
+import io.jangada.transport.TransportConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The settings for the identity and the connections of a node or a host. */
+final class PeerSettings {
+    ClusterId cluster = new ClusterId(1);
+
+    @Nullable
+    String listen;
+
+    AddressReader addressReader = AddressReader.HOST_AND_PORT;
+    Consumer<String> whenDisowned = reason -> {};
+
+    @Nullable
+    PeerTls tls;
+
+    private @Nullable NodeId self;
+    private String address = "";
+    private TransportFactory factory = config -> TcpTransport.start(config, tls);
+    private boolean custom;
+
+    void identify(NodeId id, String ownAddress) {
+        self = checked(id);
+        address = checked(ownAddress);
+    }
+
+    NodeId self() {
+        if (self == null) {
+            throw new IllegalStateException(
+                    "The identity of this node is missing. Set it with self(id, \"host:port\")");
+        }
+        return self;
+    }
+
+    String address() {
+        return address;
+    }
+
+    void readAddressesWith(Function<String, @Nullable String> reader) {
+        addressReader = text -> {
+            String hostAndPort = reader.apply(text);
+            return hostAndPort == null ? null : AddressReader.HOST_AND_PORT.read(hostAndPort);
+        };
+    }
+
+    void use(LocalNetwork network) {
+        factory = config -> network.connect(config.self(), config.incarnation());
+        custom = false;
+    }
+
+    void use(TransportFactory transport) {
+        factory = transport;
+        custom = true;
+    }
+
+    /** Returns whether the user supplies the transport, and so can close it while the node runs. */
+    boolean isCustom() {
+        return custom;
+    }
+
+    /** Opens a transport with the addresses and the limits of these settings. */
+    Transport open(NodeSettings settings, long incarnation) throws IOException {
+        if (custom && tls != null) {
+            throw new IllegalStateException("Cannot combine tls() with transport(): a custom transport opens its own"
+                    + " connections. Configure TLS in that transport");
+        }
+        Map<NodeId, InetSocketAddress> peers = new HashMap<>();
+        settings.addresses.forEach((node, text) -> peers.put(node, parse(text)));
+        InetSocketAddress reached = parse(address);
+        TransportConfig config = TransportConfig.of(cluster, self(), listen == null ? reached : parse(listen), peers)
+                .withLimits(settings.transportLimits())
+                .withAddresses(addressReader)
+                .withWhenDisowned(whenDisowned)
+                .withIncarnation(incarnation);
+        return requireNonNull(
+                factory.open(listen == null ? config : config.withAdvertised(reached)),
+                "The factory of transport() returned null");
+    }
+
+    static NodeId checked(NodeId id) {
+        if (requireNonNull(id, "id").isNone()) {
+            throw new IllegalArgumentException("id is NodeId.NONE. Use an identity such as NodeId.of(1)");
+        }
+        return id;
+    }
+
+    static String checked(String address) {
+        parse(requireNonNull(address, "address"));
+        return address;
+    }
+
+    static InetSocketAddress parse(String address) {
+        int colon = address.lastIndexOf(':');
+        String port = address.substring(colon + 1);
+        // Rejects slashes because users often write a URL.
+        if (colon < 1
+                || !address.matches("[\\x21-\\x7e&&[^/]]+")
+                || !port.matches("[0-9]{1,5}")
+                || Integer.parseInt(port) > 65_535) {
+            throw new IllegalArgumentException(
+                    "\"" + address + "\" is not an address. Write host:port, as in 10.0.0.1:7000");
+        }
+        String host = address.substring(0, colon);
+        boolean bracketed = host.startsWith("[") && host.endsWith("]");
+        return InetSocketAddress.createUnresolved(
+                bracketed ? host.substring(1, host.length() - 1) : host, Integer.parseInt(port));
+    }
+}

@@ -1,0 +1,103 @@
+package io.jangada.kv.mvcc;
+
+import io.jangada.kv.engine.Cursor;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Writes the state of a store as a stream (docs/internals/store.md describes the format). The same state produces the
+ * same bytes on every node: compacted versions are left out, whether or not a node has already removed them. Keeps one
+ * record in memory.
+ */
+public final class StateWriter {
+    static final byte[] MAGIC = "JKVS".getBytes(StandardCharsets.US_ASCII);
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final DataOutputStream out;
+    private byte[] previous = {};
+    private long records;
+
+    private StateWriter(DataOutputStream out) {
+        this.out = out;
+    }
+
+    /** Writes everything in this view. Flushes the stream but does not close it. */
+    public static void write(View view, OutputStream target) throws IOException {
+        write(view, target, RecordKeys.storeEnd());
+    }
+
+    /**
+     * Writes a view as {@link #write(View, OutputStream)} does, for a backup: without the key for tokens, with which
+     * everyone who can read the backup could identify as any user.
+     */
+    public static void writeBackup(View view, OutputStream target) throws IOException {
+        write(view, target, RecordKeys.TOKEN_KEY);
+    }
+
+    private static void write(View view, OutputStream target, byte[] end) throws IOException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
+        out.write(MAGIC);
+        out.writeInt(Meta.formatOf(view));
+        out.write(view.meta().encode());
+        new StateWriter(out).records(view, end);
+        out.flush();
+    }
+
+    private void records(View view, byte[] end) throws IOException {
+        long oldest = view.meta().compactRevision();
+        try (Cursor current = view.scan(RecordKeys.currentBegin(), RecordKeys.currentEnd())) {
+            while (current.next()) {
+                record(current.key(), current.value());
+            }
+        }
+        try (Cursor history = view.history().scan(view, RecordKeys.historyBegin(), RecordKeys.historyEnd(), oldest)) {
+            while (history.next()) {
+                byte[] key = history.key();
+                byte[] version = history.value();
+                if (Version.isNeeded(key, version, oldest)) {
+                    record(key, version);
+                }
+            }
+        }
+        try (Cursor events = view.scan(RecordKeys.event(Math.max(oldest, 0), 0), RecordKeys.eventEnd())) {
+            while (events.next()) {
+                record(events.key(), events.value());
+            }
+        }
+        try (Cursor others = view.scan(RecordKeys.leaseBegin(), end)) {
+            while (others.next()) {
+                record(others.key(), others.value());
+            }
+        }
+        number(0);
+        number(0);
+        out.writeLong(records);
+    }
+
+    /**
+     * Writes only the part of the key that differs from the previous key, because neighbors share most of their bytes.
+     */
+    private void record(byte[] key, byte[] value) throws IOException {
+        int shared = Arrays.mismatch(previous, key);
+        number(shared);
+        number(key.length - shared);
+        out.write(key, shared, key.length - shared);
+        number(value.length);
+        out.write(value);
+        previous = key;
+        records++;
+    }
+
+    private void number(int value) throws IOException {
+        int rest = value;
+        while (rest >= 0x80) {
+            out.write((rest & 0x7F) | 0x80);
+            rest >>>= 7;
+        }
+        out.write(rest);
+    }
+}

@@ -1,0 +1,138 @@
+package io.jangada.server;
+
+import io.jangada.server.api.ApiServices;
+import io.jangada.server.api.Backend;
+import io.jangada.server.api.OpenStreams;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.StartException;
+import io.jangada.server.config.TlsSettings;
+import io.jangada.server.net.ClientEventLoops;
+import io.jangada.server.net.ClientLimits;
+import io.jangada.server.net.ClientTls;
+import io.jangada.server.net.GrpcServices;
+import io.jangada.server.net.HttpAddress;
+import io.jangada.server.net.HttpServer;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.observe.MetricSources;
+import io.jangada.transport.PeerTls;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The port for clients. It accepts gRPC over HTTP/2 and plain HTTP/1.1, which differ in their first bytes. */
+public final class ClientPort implements AutoCloseable {
+    /** The time that calls in progress get when the server stops. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    private final HttpServer server;
+    private final GrpcServices services;
+    private final EventLoopGroup eventLoops;
+    private final OpenStreams streams;
+    private final @Nullable ClientTls tls;
+
+    private ClientPort(
+            HttpServer server,
+            GrpcServices services,
+            EventLoopGroup eventLoops,
+            OpenStreams streams,
+            @Nullable ClientTls tls) {
+        this.tls = tls;
+        this.server = server;
+        this.services = services;
+        this.eventLoops = eventLoops;
+        this.streams = streams;
+    }
+
+    /**
+     * Listens on all these addresses.
+     *
+     * @throws StartException if that is not possible
+     */
+    public static ClientPort open(
+            Backend backend, List<HttpUrl> urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
+        Duration leaderPatience = Duration.ofNanos(3 * backend.timing().electionTimeoutMaxNanos());
+        OpenStreams streams = new OpenStreams(backend.watch(), leaderPatience);
+        GrpcServices services = new GrpcServices(new ApiServices(backend, streams), ApiServices.limits(backend));
+        ClientTls tls = urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(tlsSettings, urls) : null;
+        ClientRoutes routes =
+                new ClientRoutes(backend, services, MetricSources.of(backend.node(), expiries(tls, peerTls)));
+        List<HttpAddress> addresses = urls.stream()
+                .map(url -> new HttpAddress(
+                        new InetSocketAddress(url.bareHost(), url.port()),
+                        tls == null || !url.secure() ? null : tls::addTo))
+                .toList();
+        EventLoopGroup eventLoops = new ClientEventLoops(eventLoopCount(), "jangada-client");
+        try {
+            HttpServer server =
+                    HttpServer.start(eventLoops, addresses, routes, ClientLimits.ofThisMachine(backend.budget()));
+            return new ClientPort(server, services, eventLoops, streams, tls);
+        } catch (Throwable e) {
+            Future<?> unused = eventLoops.shutdownGracefully();
+            if (tls != null) {
+                tls.close();
+            }
+            if (e instanceof IOException) {
+                throw new StartException("cannot listen on " + urls + " (--listen-client-urls): " + e, e);
+            }
+            throw e;
+        }
+    }
+
+    private static Map<String, Supplier<Instant>> expiries(@Nullable ClientTls clients, @Nullable PeerTls members) {
+        Map<String, Supplier<Instant>> expiries = new HashMap<>();
+        if (clients != null) {
+            expiries.put("clients", clients::expiry);
+        }
+        if (members != null && members.earliestExpiry().isPresent()) {
+            expiries.put("members", () -> members.earliestExpiry().orElseThrow());
+        }
+        return expiries;
+    }
+
+    /** Returns the port number; one of them if the server listens on several. */
+    public int number() {
+        return server.port();
+    }
+
+    /** Returns a timer that works until this port is closed. */
+    ScheduledExecutorService timer() {
+        return eventLoops.next();
+    }
+
+    /** Ends all watches and other long calls. Their clients can continue with another member. */
+    void endStreams() {
+        streams.endCurrent();
+    }
+
+    /** Rejects new calls, gives those in progress two seconds to end, and closes all connections. */
+    @Override
+    public void close() {
+        server.stopListening();
+        services.stop(ServerError.STOPPED.status());
+        streams.endAll();
+        try {
+            server.awaitResponses(GRACE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        server.close();
+        if (tls != null) {
+            tls.close();
+        }
+        eventLoops.shutdownGracefully().awaitUninterruptibly();
+    }
+
+    /** Returns the number of event loops: one for each core, up to four. They transfer data and read single keys. */
+    private static int eventLoopCount() {
+        return Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors()));
+    }
+}

@@ -1,0 +1,61 @@
+package io.jangada.server;
+
+import io.jangada.server.api.Backend;
+import io.jangada.server.config.WebOrigins;
+import io.jangada.server.net.CrossOriginAccess;
+import io.jangada.server.net.Exchange;
+import io.jangada.server.net.GrpcServices;
+import io.jangada.server.net.JsonGateway;
+import io.jangada.server.net.Response;
+import io.jangada.server.net.Routes;
+import io.jangada.server.observe.MetricSources;
+import io.jangada.server.observe.PlainEndpoints;
+import org.jspecify.annotations.Nullable;
+
+/** Distributes the requests of clients: gRPC calls, calls with JSON, and requests to the plain endpoints. */
+final class ClientRoutes implements Routes {
+    private final Backend backend;
+    private final GrpcServices grpc;
+    private final MetricSources metrics;
+
+    /** Created for the first request, because many servers in tests get only gRPC calls. */
+    private @Nullable HttpRoutes http;
+
+    private record HttpRoutes(CrossOriginAccess origins, JsonGateway json, PlainEndpoints plain) {}
+
+    ClientRoutes(Backend backend, GrpcServices grpc, MetricSources metrics) {
+        this.backend = backend;
+        this.grpc = grpc;
+        this.metrics = metrics;
+    }
+
+    @Override
+    public Exchange.Listener begin(Exchange exchange) {
+        Exchange.Listener call = grpc.begin(exchange);
+        if (call != null) {
+            return call;
+        }
+        HttpRoutes routes = http();
+        if (routes.origins().handle(exchange)) {
+            return Exchange.Listener.NONE;
+        }
+        Exchange.@Nullable Listener request = routes.json().begin(exchange);
+        if (request == null) {
+            request = routes.plain().begin(exchange);
+        }
+        if (request == null) {
+            exchange.respond(Response.text(404, "Not Found\n"));
+            request = Exchange.Listener.NONE;
+        }
+        return request;
+    }
+
+    private synchronized HttpRoutes http() {
+        if (http == null) {
+            WebOrigins origins = backend.limits().webOrigins();
+            JsonGateway json = new JsonGateway(grpc, origins);
+            http = new HttpRoutes(new CrossOriginAccess(origins), json, new PlainEndpoints(backend, metrics));
+        }
+        return http;
+    }
+}

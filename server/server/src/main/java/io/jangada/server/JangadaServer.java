@@ -1,0 +1,299 @@
+package io.jangada.server;
+
+import io.jangada.LocalNetwork;
+import io.jangada.api.RaftNode;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.server.api.Backend;
+import io.jangada.server.api.ReadPool;
+import io.jangada.server.auth.AccessControl;
+import io.jangada.server.auth.TokenUpkeep;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.cluster.AlarmUpkeep;
+import io.jangada.server.cluster.AutoCompaction;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DiskSpaceReclaimer;
+import io.jangada.server.cluster.DivergenceCheck;
+import io.jangada.server.cluster.FormatUpgrade;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.LeaseExpiry;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.cluster.MemberAnnouncement;
+import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.RemovalWatch;
+import io.jangada.server.cluster.ServerEvents;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartException;
+import io.jangada.server.data.DataInMemory;
+import io.jangada.server.data.DataOnDisk;
+import io.jangada.server.data.ServerData;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.PortCheck;
+import io.jangada.server.observe.StatusLog;
+import io.jangada.transport.PeerTls;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One running server: store, node and client port. {@link #close} closes its parts in reverse order: first the client
+ * port, then the node, the store and the data folder.
+ */
+public final class JangadaServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JangadaServer.class);
+    private static final Duration IDENTITY_TIME = Duration.ofSeconds(1);
+
+    private static final String CLIENT_PORT = "client port";
+    private static final int MAX_QUEUED_READS = 10_000;
+
+    private final ServerConfig config;
+    private final ServerEvents events;
+    private final Deque<Part> parts = new ArrayDeque<>();
+    private final AtomicBoolean disowned = new AtomicBoolean();
+    private int clientPort;
+    private boolean closed;
+
+    /** A started part that must be closed. */
+    private record Part(String name, AutoCloseable closing) {}
+
+    private JangadaServer(ServerConfig config, ServerEvents events) {
+        this.config = config;
+        this.events = events;
+    }
+
+    /**
+     * Starts a server and returns when clients can connect. There may be no leader yet.
+     *
+     * @throws StartException if the server cannot start; all its parts are closed then
+     */
+    public static JangadaServer start(ServerConfig config, ServerEvents events) {
+        checkPorts(config.listenClientUrls(), "--listen-client-urls");
+        checkPorts(List.of(config.listenPeerUrl()), "--listen-peer-urls");
+        return new JangadaServer(config, events).start(() -> new DataOnDisk(config), null);
+    }
+
+    /** Starts a server as {@link #start(ServerConfig, ServerEvents)} does, but inside another program. */
+    public static JangadaServer startEmbedded(ServerConfig config, Embedding embedding, ServerEvents events) {
+        if (config.listenClientUrls().get(0).port() != 0) {
+            checkPorts(config.listenClientUrls(), "port(…)");
+        }
+        Supplier<ServerData> data =
+                embedding.inMemory() ? () -> new DataInMemory(config) : () -> new DataOnDisk(config);
+        return new JangadaServer(config, events).start(data, embedding);
+    }
+
+    private JangadaServer start(Supplier<ServerData> source, @Nullable Embedding embedding) {
+        ServerData data = source.get();
+        opened("data folder", data);
+        try {
+            startParts(data, embedding);
+            return this;
+        } catch (Throwable e) {
+            close();
+            if (e instanceof StartException refused) {
+                throw refused;
+            }
+            throw StartException.of("cannot start member " + config.name() + " (data folder " + data.place() + ")", e);
+        }
+    }
+
+    private static void checkPorts(List<HttpUrl> urls, String option) {
+        for (HttpUrl url : urls) {
+            PortCheck.problem(url, option).ifPresent(problem -> {
+                throw new StartException(problem);
+            });
+        }
+    }
+
+    private void startParts(ServerData data, @Nullable Embedding embedding) throws IOException {
+        LocalNetwork network = embedding == null ? null : embedding.network();
+        Identity identity = data.identity();
+        LOG.info(
+                "member {} ({}) of cluster {}: clients {}, peers {}, data {}",
+                config.name(),
+                identity.self(),
+                identity.cluster(),
+                config.listenClientUrls(),
+                network == null ? config.listenPeerUrl() : "in this JVM",
+                data.place());
+        warnOfPlainText();
+        PeerTls peerTls = NodeFactory.peerTls(config.security().peers());
+        NodeFactory.Started started =
+                new NodeFactory(config, data, identity, network, peerTls).start(why -> disowned(why, data));
+        KeyValueStore store = started.store();
+        RaftNode<KvResponse> node = started.node();
+        opened("store", store);
+        opened("node", node);
+        DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(node, store);
+        ClusterView clusterView = new ClusterView(
+                identity.cluster(), identity.self(), () -> node.status().raft().membership());
+        node.onStatusChange(new StatusLog(clusterView, events)::changed);
+        if (embedding != null) {
+            embedding.libraries().await();
+        }
+        Backend backend = backend(node, store, clusterView);
+        ClientPort port = ClientPort.open(
+                backend, config.listenClientUrls(), config.security().clients(), peerTls);
+        opened(CLIENT_PORT, port);
+        clientPort = port.number();
+        List<HttpUrl> clientUrls = config.advertiseClientUrls().stream()
+                .map(url -> url.port() == 0 ? new HttpUrl(url.secure(), url.host(), port.number()) : url)
+                .toList();
+        LOG.info("listening for clients on {}; client URLs in member lists: {}", config.listenClientUrls(), clientUrls);
+        LeaseExpiry.begin(backend, port.timer());
+        new AutoCompaction(node, store, backend.requests(), port.timer(), config.history()).begin();
+        new TokenUpkeep(backend.access().tokens(), backend.requests(), port.timer()).begin();
+        new RemovalWatch(node, identity.self(), events, port.timer()).begin();
+        MemberAddress described =
+                new MemberAddress(config.name(), List.of(config.advertisePeerUrl()), clientUrls, MemberAddress.PERIODS);
+        MemberAnnouncement description =
+                new MemberAnnouncement(clusterView, backend.membership(), port.timer(), described);
+        AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
+        DivergenceCheck divergence =
+                new DivergenceCheck(backend, port.timer(), backend.readPool().wholeStore());
+        announceServing(backend.requests(), clusterView, port, () -> {
+            events.serving();
+            alarms.begin();
+            new FormatUpgrade(backend.store(), clusterView).begin(port.timer());
+            divergence.begin();
+            description.begin();
+        });
+    }
+
+    private void warnOfPlainText() {
+        if (!config.listenPeerUrl().secure() && !config.listenPeerUrl().isLoopback()) {
+            LOG.warn(
+                    "members connect to {} without TLS: everyone who can reach this address can change all data. Use"
+                            + " https:// and --peer-cert-file, or a network of your own",
+                    config.listenPeerUrl());
+        }
+        for (HttpUrl url : config.listenClientUrls()) {
+            if (!url.secure() && !url.isLoopback()) {
+                LOG.warn(
+                        "clients connect to {} without TLS: everyone who can reach this address can read and write all"
+                                + " keys. Use https:// and --cert-file, or a network of your own",
+                        url);
+            }
+        }
+    }
+
+    private void disowned(String why, ServerData data) {
+        if (!disowned.getAndSet(true)) {
+            LOG.error(
+                    "member {} stops: the other members reject it, because its data folder {} is not the one that it"
+                            + " had before. The disk was erased or replaced, so votes and entries of this member are"
+                            + " lost. Remove it from the cluster (jangada member remove), delete the folder, add it"
+                            + " under a new name (jangada member add), and start it with --join. ({})",
+                    config.name(),
+                    data.place(),
+                    why);
+            events.removed();
+        }
+    }
+
+    /** Returns the port for clients; one of them if the server listens on several. */
+    public int clientPort() {
+        return clientPort;
+    }
+
+    private Backend backend(RaftNode<KvResponse> node, KeyValueStore store, ClusterView clusterView) {
+        LeaderWatch watch = new LeaderWatch(node);
+        ClusterRequests<KvResponse> requests =
+                new ClusterRequests<>(node, watch, config.limits().maxPendingRequests());
+        ReadPool readPool = new ReadPool(Math.max(2, Runtime.getRuntime().availableProcessors()), MAX_QUEUED_READS);
+        opened("read pool", readPool);
+        return new Backend(
+                node,
+                store,
+                clusterView,
+                watch,
+                requests,
+                new MembershipRequests(node, watch),
+                readPool,
+                new AccessControl(store, tokens(), config.security().clients().identifiesUsers()),
+                config.limits(),
+                ClientBudget.ofThisMachine(),
+                config.timing());
+    }
+
+    private Tokens tokens() {
+        try {
+            return Tokens.of(config.security().tokens());
+        } catch (IllegalArgumentException e) {
+            throw new StartException("cannot use --auth-token: " + e.getMessage(), e);
+        }
+    }
+
+    private static void announceServing(
+            ClusterRequests<KvResponse> requests, ClusterView clusterView, ClientPort clientPort, Runnable serving) {
+        long noDeadline = System.nanoTime() + Duration.ofDays(365).toNanos();
+        Future<?> unused = requests.readBarrier(noDeadline, clientPort.timer()).whenComplete((index, failure) -> {
+            if (failure == null) {
+                long latest = System.nanoTime() + IDENTITY_TIME.toNanos();
+                announceServing(clusterView, clientPort.timer(), latest, serving);
+            }
+        });
+    }
+
+    /** Waits for the identity of a new cluster, because leases need it. A cluster with older members has none. */
+    private static void announceServing(
+            ClusterView clusterView, ScheduledExecutorService timer, long latestNanos, Runnable serving) {
+        if (clusterView.currentMembership().identity() == 0 && System.nanoTime() - latestNanos < 0) {
+            Future<?> unused = timer.schedule(
+                    () -> announceServing(clusterView, timer, latestNanos, serving), 2, TimeUnit.MILLISECONDS);
+        } else {
+            LOG.info("ready to serve client requests");
+            serving.run();
+        }
+    }
+
+    private synchronized void opened(String name, AutoCloseable closing) {
+        parts.push(new Part(name, closing));
+    }
+
+    /** Stops the server and returns when all files are closed. */
+    @Override
+    public synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        LOG.info("stopping");
+        while (!parts.isEmpty()) {
+            close(parts.pop());
+        }
+        LOG.info("stopped");
+    }
+
+    /** Closes only the client port. The node continues, because calls in progress at other members can need it. */
+    public synchronized void stopServing() {
+        Part last = parts.peek();
+        if (last != null && last.name().equals(CLIENT_PORT)) {
+            close(parts.pop());
+        }
+    }
+
+    private static void close(Part part) {
+        try {
+            part.closing().close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            LOG.warn("interrupted while closing the {}", part.name());
+        } catch (Throwable e) {
+            LOG.warn("closing the {} failed", part.name(), e);
+        }
+    }
+}

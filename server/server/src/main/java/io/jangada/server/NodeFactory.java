@@ -1,0 +1,129 @@
+package io.jangada.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.Jangada;
+import io.jangada.LocalNetwork;
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.config.PeerTlsSettings;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.data.ServerData;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the store of a server and starts its Raft node.
+ *
+ * @param network connects the members if they run in this JVM; null if they use TCP
+ * @param tls how this member connects to others; null without TLS
+ */
+record NodeFactory(
+        ServerConfig config,
+        ServerData data,
+        Identity identity,
+        @Nullable LocalNetwork network,
+        @Nullable PeerTls tls) {
+
+    /** A running node with its store. Close the node first. */
+    record Started(KeyValueStore store, RaftNode<KvResponse> node) {}
+
+    /**
+     * Starts the node. If the store turns out to be damaged, replaces the store and tries once more.
+     *
+     * @param whenDisowned gets the reason if other members reject this node
+     */
+    Started start(Consumer<String> whenDisowned) throws IOException {
+        try {
+            return start(data.openStore(identity), whenDisowned);
+        } catch (RuntimeException e) {
+            KeyValueStore other = data.replaceDamagedStore(identity, e);
+            if (other == null) {
+                throw e;
+            }
+            return start(other, whenDisowned);
+        }
+    }
+
+    /** Starts the node. If that fails, closes the store. */
+    private Started start(KeyValueStore store, Consumer<String> whenDisowned) throws IOException {
+        try {
+            return new Started(store, startNode(store, whenDisowned));
+        } catch (Throwable e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private RaftNode<KvResponse> startNode(KeyValueStore store, Consumer<String> whenDisowned) throws IOException {
+        store.responses().enable();
+        SnapshotLimits limits = SnapshotLimits.DEFAULT;
+        Jangada<KvResponse> node = Jangada.builder(store)
+                .cluster(identity.cluster())
+                .self(identity.self(), config.advertisePeerUrl().authority())
+                .listen(config.listenPeerUrl().authority())
+                .membership(identity.initial())
+                .addressReader(text -> MemberAddress.tryParse(text)
+                        .map(address -> address.peerUrls().get(0).authority())
+                        .orElse(null))
+                .whenDisowned(whenDisowned)
+                .timing(config.timing())
+                .limits(limitsForHeap())
+                .requestTimeout(config.limits().requestTimeout())
+                .snapshots(new SnapshotPolicy(
+                        config.storage().count(), config.storage().bytes()))
+                .retainedSnapshots(config.storage().retained())
+                .diskReserve(config.storage().reserveBytes())
+                .snapshotLimits(new SnapshotLimits(
+                        config.storage().catchUpEntries(), limits.maxChunkBytes(), limits.bytesPerSecond()));
+        data.placeLog(node);
+        if (tls != null) {
+            node.tls(tls);
+        }
+        if (network != null) {
+            node.network(network);
+        }
+        return node.start();
+    }
+
+    /** Returns the default limits, with fewer entries in memory if the heap is small. */
+    private static Limits limitsForHeap() {
+        Limits usual = Limits.DEFAULT;
+        return new Limits(
+                usual.maxCommandBytes(),
+                usual.maxAppendBytes(),
+                usual.maxInflightAppends(),
+                usual.maxInflightBytes(),
+                usual.maxUncommittedBytes(),
+                Math.min(usual.maxTailBytes(), Runtime.getRuntime().maxMemory() / 15),
+                usual.maxPendingReads());
+    }
+
+    /** Returns how this member connects to others; null without TLS. */
+    static @Nullable PeerTls peerTls(@Nullable PeerTlsSettings settings) {
+        if (settings == null) {
+            return null;
+        }
+        TlsFiles files = settings.files();
+        PeerTls tls = files == null
+                ? PeerTls.withoutAuthentication()
+                : PeerTls.ofFiles(files.certificates(), files.key(), requireNonNull(files.authorities()));
+        Path revocations = files == null ? null : files.revocations();
+        if (revocations != null) {
+            tls = tls.withRevocations(revocations);
+        }
+        return tls.withPlainText(settings.plainText())
+                .withMemberNames(text ->
+                        MemberAddress.tryParse(text).map(MemberAddress::name).orElse(null));
+    }
+}

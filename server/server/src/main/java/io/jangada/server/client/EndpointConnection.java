@@ -1,0 +1,37 @@
+package io.jangada.server.client;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** A connection with a thread of its own, which also runs the listeners of its calls. Calls have no time limit. */
+public final class EndpointConnection implements AutoCloseable {
+    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("jangada-connection", true), NioIoHandler.newFactory());
+
+    private final ManagedChannel channel;
+
+    EndpointConnection(NettyChannelBuilder builder) {
+        this.channel = builder.eventLoopGroup(thread)
+                .channelType(NioSocketChannel.class)
+                .directExecutor()
+                .build();
+    }
+
+    public Channel channel() {
+        return channel;
+    }
+
+    @Override
+    public void close() {
+        ManagedChannel unusedChannel = channel.shutdownNow();
+        Future<?> unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

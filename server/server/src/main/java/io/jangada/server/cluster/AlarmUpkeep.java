@@ -1,0 +1,147 @@
+package io.jangada.server.cluster;
+
+import io.jangada.api.RaftNode;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.Alarm;
+import io.jangada.kv.model.AlarmChangeRequest;
+import io.jangada.kv.model.KvResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks once per second whether an alarm must be raised or disarmed.
+ *
+ * <ul>
+ *   <li>Each member raises NOSPACE when its store exceeds the quota, and disarms it when there is space again.
+ *   <li>The leader disarms the alarms of removed members.
+ *   <li>A member with corrupt data ends its watches and transfers its leadership, because a leader sends its data to
+ *       new members.
+ * </ul>
+ *
+ * <p>Alarms that a client has raised stay until a client disarms them.
+ */
+public final class AlarmUpkeep {
+    private static final Logger LOG = LoggerFactory.getLogger(AlarmUpkeep.class);
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    private final RaftNode<?> node;
+    private final KeyValueStore store;
+    private final ClusterView clusterView;
+    private final ClusterRequests<KvResponse> requests;
+    private final MembershipRequests membership;
+    private final ActiveAlarms alarms;
+    private final ScheduledExecutorService timer;
+    private final long quotaBytes;
+    private final Consumer<Boolean> quotaListener;
+    private final Runnable endStreams;
+    private boolean exceeded;
+    private boolean corrupt;
+
+    /**
+     * Creates the checks.
+     *
+     * @param quotaListener called when the store begins or ceases to exceed the quota
+     * @param endStreams ends the watches of this member
+     */
+    public AlarmUpkeep(
+            LocalMember member, ScheduledExecutorService timer, Consumer<Boolean> quotaListener, Runnable endStreams) {
+        this.node = member.node();
+        this.store = member.store();
+        this.clusterView = member.clusterView();
+        this.requests = member.requests();
+        this.membership = member.membership();
+        this.alarms = member.alarms();
+        this.endStreams = endStreams;
+        this.timer = timer;
+        this.quotaBytes = member.limits().quotaBytes();
+        this.quotaListener = quotaListener;
+    }
+
+    /** Starts the checks on the timer's thread. Call this when the store is up to date. */
+    public void begin() {
+        RegularCheck.begin(timer, PAUSE, "check the alarms", this::check);
+    }
+
+    void check() {
+        checkMembers();
+        checkQuota();
+        checkData();
+    }
+
+    private void checkData() {
+        boolean before = corrupt;
+        corrupt = alarms.isCorrupt();
+        if (corrupt && !before) {
+            endStreams.run();
+        }
+        List<NodeId> voters = clusterView.currentMembership().voters();
+        if (corrupt && node.status().raft().leads() && !voters.stream().allMatch(alarms::isCorrupt)) {
+            Future<?> unused = membership.transfer(NodeId.NONE, System.nanoTime() + LIMIT.toNanos(), timer);
+        }
+    }
+
+    private void checkMembers() {
+        Membership members = clusterView.currentMembership();
+        if (node.status().raft().leads()) {
+            store.alarms().stream()
+                    .filter(AlarmUpkeep::isOfServer)
+                    .filter(alarm -> !members.isMember(new NodeId(alarm.member())))
+                    .forEach(alarm -> change(false, alarm));
+        }
+    }
+
+    /** Returns whether a server has raised the alarm. The alarms of clients have no detail. */
+    private static boolean isOfServer(Alarm alarm) {
+        return !alarm.detail().isEmpty();
+    }
+
+    private void checkQuota() {
+        long used = store.sizeBytes();
+        boolean isExceeded = quotaBytes > 0 && used > quotaBytes;
+        if (isExceeded != exceeded) {
+            exceeded = isExceeded;
+            quotaListener.accept(isExceeded);
+        }
+        long self = clusterView.self().value();
+        List<Alarm> raised = store.alarms().stream()
+                .filter(alarm -> alarm.member() == self && alarm.type() == Alarm.Type.NOSPACE)
+                .toList();
+        if (isExceeded && raised.isEmpty()) {
+            String detail = "the store has " + used + " bytes, more than --quota-backend-bytes " + quotaBytes
+                    + ". Delete keys and compact, or raise the quota";
+            change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
+        } else if (!isExceeded) {
+            raised.stream().filter(AlarmUpkeep::isOfServer).forEach(alarm -> change(false, alarm));
+        }
+    }
+
+    /** Proposes a change, which the next check repeats if it fails. */
+    private void change(boolean raise, Alarm alarm) {
+        if (clusterView.currentMembership().identity() == 0) {
+            // Members of older versions would stop at this command.
+            return;
+        }
+        byte[] command = KvCommands.encode(new AlarmChangeRequest(raise, alarm));
+        Future<?> unused = requests.propose(command, System.nanoTime() + LIMIT.toNanos(), timer)
+                .thenAccept(response -> {
+                    if (response instanceof KvResponse.AlarmChange change && change.changed()) {
+                        String name = clusterView.nameOf(new NodeId(alarm.member()));
+                        if (raise) {
+                            LOG.warn("alarm {} of {}: {}", alarm.type(), name, alarm.detail());
+                        } else {
+                            LOG.info("alarm {} of {} has ended", alarm.type(), name);
+                        }
+                    }
+                });
+    }
+}

@@ -1,0 +1,101 @@
+package io.jangada.server.cluster;
+
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.core.model.SpaceLevel;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.TxnRequest;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Frees disk space when the disk is nearly full or the store exceeds its quota. First the store rewrites its files
+ * without deleted data. Then a new snapshot replaces older ones, which still link to the old files.
+ *
+ * <p>While a snapshot is written, the store keeps the data in it. So both steps are repeated until they free nothing
+ * more.
+ */
+public final class DiskSpaceReclaimer {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceReclaimer.class);
+
+    /** A round that changes the size of the store by less than this has freed nothing. */
+    private static final long PROGRESS_BYTES = 1 << 20;
+
+    private static final int ROUNDS_WITHOUT_PROGRESS = 3;
+
+    /** A transaction that changes nothing. It is accepted while the disk is nearly full. */
+    private static final byte[] NOTHING = KvCommands.encode(new TxnRequest(List.of(), List.of(), List.of()));
+
+    private final RaftNode<KvResponse> node;
+    private final KeyValueStore store;
+    /** True while a round is in progress. Each round needs a snapshot of its own. */
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    private long lastSize;
+    private int roundsWithoutProgress;
+    private volatile boolean quotaExceeded;
+
+    private DiskSpaceReclaimer(RaftNode<KvResponse> node, KeyValueStore store) {
+        this.node = node;
+        this.store = store;
+    }
+
+    /** Starts to monitor the disk of this node. */
+    public static DiskSpaceReclaimer begin(RaftNode<KvResponse> node, KeyValueStore store) {
+        DiskSpaceReclaimer relief = new DiskSpaceReclaimer(node, store);
+        store.whenSpaceIsReclaimed(relief::reclaimed);
+        node.onStatusChange(status -> store.spaceIsShort(relief.isShort(status)));
+        return relief;
+    }
+
+    /** Sets whether the store exceeds its quota. */
+    public void setQuotaExceeded(boolean exceeded) {
+        quotaExceeded = exceeded;
+        store.spaceIsShort(isShort(node.status()));
+    }
+
+    private boolean isShort(NodeStatus status) {
+        return quotaExceeded || status.disk().space().level() != SpaceLevel.AMPLE;
+    }
+
+    private void reclaimed() {
+        if (!isShort(node.status()) || !running.compareAndSet(false, true)) {
+            return;
+        }
+        long size = store.sizeBytes();
+        boolean repeat = measure(size);
+        LOG.info("the store has freed the disk space of deleted data and now uses {} bytes", size);
+        // The node takes no second snapshot of the same entry, and the last one may still have the old files.
+        Future<?> unused = node.propose(NOTHING)
+                .handle((response, failure) -> failure)
+                .thenCompose(result -> node.takeSnapshot())
+                .whenComplete((snapshot, failure) -> {
+                    if (failure != null) {
+                        LOG.warn(
+                                "cannot take a new snapshot, so older snapshots still keep deleted data on the disk",
+                                failure);
+                    }
+                    running.set(false);
+                    if (repeat && isShort(node.status())) {
+                        reclaimAgain();
+                    }
+                });
+    }
+
+    private void reclaimAgain() {
+        Future<?> unused = store.reclaimSpace();
+    }
+
+    /** Records the size of the store and returns whether another round may free more. */
+    private synchronized boolean measure(long size) {
+        boolean progress = Math.abs(size - lastSize) > PROGRESS_BYTES;
+        roundsWithoutProgress = progress ? 0 : roundsWithoutProgress + 1;
+        lastSize = size;
+        return roundsWithoutProgress < ROUNDS_WITHOUT_PROGRESS;
+    }
+}

@@ -1,0 +1,36 @@
+package io.jangada.server.cluster;
+
+import io.jangada.kv.KeyValueStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** Changes the store to the newest format when all members can read it: snapshots bring its files to them. */
+public final class FormatUpgrade {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final KeyValueStore store;
+    private final ClusterView clusterView;
+    private boolean done;
+
+    public FormatUpgrade(KeyValueStore store, ClusterView clusterView) {
+        this.store = store;
+        this.clusterView = clusterView;
+    }
+
+    /** Starts the checks on the timer's thread. */
+    public void begin(ScheduledExecutorService timer) {
+        RegularCheck.begin(timer, PAUSE, "check the versions of the members", this::check);
+    }
+
+    private void check() {
+        if (!done && allReadPeriods(clusterView.members())) {
+            store.format().usePeriods();
+            done = true;
+        }
+    }
+
+    static boolean allReadPeriods(List<Member> members) {
+        return !members.isEmpty() && members.stream().allMatch(member -> member.level() >= MemberAddress.PERIODS);
+    }
+}

@@ -1,0 +1,61 @@
+package io.jangada.server.cluster;
+
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.Timing;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.lease.LeaseTimes;
+import io.jangada.kv.model.KvResponse;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+
+/** Proposes to revoke {@linkplain LeaseTimekeeper expired leases}. */
+public final class LeaseExpiry {
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    /** The time after a lack of memory in which the server reads the renewals that have waited in its connections. */
+    private static final Duration BACKLOG_TIME = Duration.ofSeconds(1);
+
+    private final LeaseTimes leases;
+    private final BooleanSupplier memoryIsShort;
+    private final LeaseTimekeeper expired;
+    private final ClusterRequests<KvResponse> requests;
+    private final ScheduledExecutorService timer;
+
+    LeaseExpiry(
+            RaftNode<?> node,
+            LeaseTimes leases,
+            ClusterRequests<KvResponse> requests,
+            ScheduledExecutorService timer,
+            Timing timing,
+            BooleanSupplier memoryIsShort) {
+        this.leases = leases;
+        this.memoryIsShort = memoryIsShort;
+        this.expired = new LeaseTimekeeper(node, leases, timing);
+        this.requests = requests;
+        this.timer = timer;
+    }
+
+    /** Starts the checks on the timer's thread. */
+    public static void begin(LocalMember member, ScheduledExecutorService timer) {
+        LeaseExpiry expiry = new LeaseExpiry(
+                member.node(),
+                member.store().leases(),
+                member.requests(),
+                timer,
+                member.timing(),
+                member.budget()::hasWaiting);
+        RegularCheck.begin(timer, LeaseTimekeeper.PAUSE, "find expired leases", expiry::check);
+    }
+
+    void check() {
+        if (memoryIsShort.getAsBoolean()) {
+            leases.postpone(BACKLOG_TIME.toNanos());
+        }
+        expired.check(revoke -> {
+            Future<?> unused =
+                    requests.proposeUrgently(KvCommands.encode(revoke), System.nanoTime() + LIMIT.toNanos(), timer);
+        });
+    }
+}

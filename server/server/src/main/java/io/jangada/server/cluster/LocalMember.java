@@ -1,0 +1,32 @@
+package io.jangada.server.cluster;
+
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.Timing;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.server.config.ServerLimits;
+import io.jangada.server.net.ClientBudget;
+
+/** The parts of this member that the periodic jobs use. */
+public interface LocalMember {
+    RaftNode<KvResponse> node();
+
+    KeyValueStore store();
+
+    ClusterView clusterView();
+
+    ClusterRequests<KvResponse> requests();
+
+    MembershipRequests membership();
+
+    ServerLimits limits();
+
+    ClientBudget budget();
+
+    Timing timing();
+
+    /** Returns the alarms in force, as this member knows them. */
+    default ActiveAlarms alarms() {
+        return new ActiveAlarms(node(), store(), clusterView());
+    }
+}

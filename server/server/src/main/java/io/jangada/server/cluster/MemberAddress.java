@@ -1,0 +1,164 @@
+package io.jangada.server.cluster;
+
+import io.jangada.server.config.HttpUrl;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/**
+ * The description of a member that the membership stores as its address
+ * ({@link io.jangada.core.model.MemberInfo#address}):
+ *
+ * <pre>{@code name=n1 peers=http://10.0.0.1:2380 clients=http://10.0.0.1:2379,http://n1.example:2379 level=2}</pre>
+ *
+ * The fields are separated by spaces, in any order, and each appears at most once. Unknown fields of later versions are
+ * ignored.
+ *
+ * <p>Versions without TLS cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains
+ * all peer URLs with {@code http}, and {@code secure-peers} the actual ones.
+ *
+ * @param name the name; empty for a member that was added but not started yet
+ * @param peerUrls the addresses for other members; there is at least one, and the first is used
+ * @param clientUrls the addresses for clients; empty until the member has announced them
+ * @param level the formats that the member understands: {@link #PERIODS}, {@link #USERS}, or 0 for an older program
+ *     version or a member that was not started yet
+ */
+public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level) {
+    /** The level of members that understand users, roles and permissions. */
+    public static final int USERS = 2;
+
+    /** The level of members that also read the files of a store with its history in periods. */
+    public static final int PERIODS = 3;
+
+    private static final String NAME = "name";
+    private static final String PEERS = "peers";
+    private static final String SECURE_PEERS = "secure-peers";
+    private static final String CLIENTS = "clients";
+    /** The client URLs with TLS. Older versions ignore this field; they could not read the URLs. */
+    private static final String SECURE_CLIENTS = "secure-clients";
+
+    private static final String LEVEL = "level";
+
+    public MemberAddress {
+        peerUrls = List.copyOf(peerUrls);
+        // In the order of the text, so that a parsed address equals the original one.
+        List<HttpUrl> ordered = select(clientUrls, false);
+        ordered.addAll(select(clientUrls, true));
+        clientUrls = List.copyOf(ordered);
+        if (!name.matches("[A-Za-z0-9._-]{0,64}")) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' is not a valid member name. Use up to 64 letters, digits, '.', '_' or '-'");
+        }
+        if (peerUrls.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the member has no peer URL, which the other members need to connect to it");
+        }
+    }
+
+    /** Creates the description of a member that has not announced its level. */
+    public MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls) {
+        this(name, peerUrls, clientUrls, 0);
+    }
+
+    /** Returns the stored text. */
+    public String text() {
+        StringBuilder text = new StringBuilder();
+        if (!name.isEmpty()) {
+            text.append(NAME).append('=').append(name).append(' ');
+        }
+        List<HttpUrl> plainPeers = new ArrayList<>();
+        for (HttpUrl url : peerUrls) {
+            plainPeers.add(new HttpUrl(url.host(), url.port()));
+        }
+        text.append(PEERS).append('=').append(join(plainPeers));
+        if (!plainPeers.equals(peerUrls)) {
+            text.append(' ').append(SECURE_PEERS).append('=').append(join(peerUrls));
+        }
+        append(text, CLIENTS, select(clientUrls, false));
+        append(text, SECURE_CLIENTS, select(clientUrls, true));
+        if (level > 0) {
+            text.append(' ').append(LEVEL).append('=').append(level);
+        }
+        return text.toString();
+    }
+
+    private static void append(StringBuilder text, String field, List<HttpUrl> urls) {
+        if (!urls.isEmpty()) {
+            text.append(' ').append(field).append('=').append(join(urls));
+        }
+    }
+
+    /**
+     * Parses the stored text.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message says why
+     */
+    public static MemberAddress parse(String text) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        for (String field : text.strip().split("\\s+", -1)) {
+            int equals = field.indexOf('=');
+            if (equals <= 0) {
+                throw new IllegalArgumentException(
+                        "'" + text + "' is not a member address like name=n1 peers=http://127.0.0.1:2380");
+            }
+            if (fields.put(field.substring(0, equals), field.substring(equals + 1)) != null) {
+                throw new IllegalArgumentException(
+                        "'" + text + "' contains '" + field.substring(0, equals) + "' more than once");
+            }
+        }
+        List<HttpUrl> clients = urls(fields.getOrDefault(CLIENTS, ""));
+        clients.addAll(urls(fields.getOrDefault(SECURE_CLIENTS, "")));
+        return new MemberAddress(
+                fields.getOrDefault(NAME, ""),
+                urls(fields.getOrDefault(SECURE_PEERS, fields.getOrDefault(PEERS, ""))),
+                clients,
+                level(fields.getOrDefault(LEVEL, "0")));
+    }
+
+    /** Parses the text; empty if it has another format, because the membership was created by another program. */
+    public static Optional<MemberAddress> tryParse(String text) {
+        try {
+            return Optional.of(parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static int level(String text) {
+        if (!text.matches("\\d{1,9}")) {
+            throw new IllegalArgumentException("the level '" + text + "' of a member is not a number");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static List<HttpUrl> urls(String text) {
+        List<HttpUrl> urls = new ArrayList<>();
+        for (String url : text.split(",", -1)) {
+            if (!url.isEmpty()) {
+                urls.add(HttpUrl.parse(url));
+            }
+        }
+        return urls;
+    }
+
+    private static List<HttpUrl> select(List<HttpUrl> urls, boolean secure) {
+        List<HttpUrl> selected = new ArrayList<>();
+        for (HttpUrl url : urls) {
+            if (url.secure() == secure) {
+                selected.add(url);
+            }
+        }
+        return selected;
+    }
+
+    private static String join(List<HttpUrl> urls) {
+        StringJoiner text = new StringJoiner(",");
+        for (HttpUrl url : urls) {
+            text.add(url.toString());
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,105 @@
+package io.jangada.server.cluster;
+
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.NodeId;
+import io.jangada.server.config.HttpUrl;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Announces this member's name, client URLs and level to the cluster with a membership change, unless the membership
+ * already contains them. Retries with increasing pauses until this succeeds, and checks again from time to time: older
+ * members remove the level when they change the address of a member.
+ */
+public final class MemberAnnouncement {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberAnnouncement.class);
+
+    private static final long FIRST_PAUSE_MILLIS = 100;
+    private static final long LONGEST_PAUSE_MILLIS = 5_000;
+    private static final long CHECK_MILLIS = 30_000;
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    private final ClusterView clusterView;
+    private final MembershipRequests gateway;
+    private final ScheduledExecutorService timer;
+    private final MemberAddress wanted;
+    private long pauseMillis = FIRST_PAUSE_MILLIS;
+
+    public MemberAnnouncement(
+            ClusterView clusterView, MembershipRequests gateway, ScheduledExecutorService timer, MemberAddress wanted) {
+        this.clusterView = clusterView;
+        this.gateway = gateway;
+        this.timer = timer;
+        this.wanted = wanted;
+    }
+
+    /** Starts the first check on the timer's thread. */
+    public void begin() {
+        timer.execute(this::look);
+    }
+
+    private void look() {
+        Membership now = clusterView.currentMembership();
+        if (!now.isMember(clusterView.self())) {
+            later();
+        } else if (!isKnown(now)) {
+            Future<?> unused = gateway.change(this::plan, System.nanoTime() + LIMIT.toNanos(), timer)
+                    .whenComplete((done, failure) -> {
+                        if (failure == null) {
+                            LOG.info("announced this member's name and client URLs to the cluster");
+                            checkAgain();
+                        } else {
+                            LOG.debug("cannot announce this member's name to the cluster yet", failure);
+                            timer.execute(this::later);
+                        }
+                    });
+        } else {
+            checkAgain();
+        }
+    }
+
+    private void checkAgain() {
+        Future<?> unused = timer.schedule(this::look, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private boolean isKnown(Membership now) {
+        Member known = Member.of(clusterView.self(), now);
+        return known.name().equals(wanted.name())
+                && known.clientUrls().equals(wanted.clientUrls())
+                && known.level() == wanted.level()
+                && known.peerUrls().equals(peerUrls(now));
+    }
+
+    /** Returns the peer URLs of the membership. Only http is replaced with https, or the reverse, in the own one. */
+    private List<HttpUrl> peerUrls(Membership now) {
+        HttpUrl own = wanted.peerUrls().get(0);
+        return Member.of(clusterView.self(), now).peerUrls().stream()
+                .map(url -> url.authority().equals(own.authority()) ? own : url)
+                .toList();
+    }
+
+    /** Keeps the addresses of the membership. This member announces only its name, its client URLs and TLS. */
+    private MembershipChange plan(MembershipAt now) {
+        NodeId self = clusterView.self();
+        List<HttpUrl> peerUrls = peerUrls(now.membership());
+        MemberAddress address = peerUrls.isEmpty()
+                ? wanted
+                : new MemberAddress(wanted.name(), peerUrls, wanted.clientUrls(), wanted.level());
+        return MemberChanges.describe(now.membership(), self, address);
+    }
+
+    /** Schedules the next check. The random part prevents members that start together from repeatedly conflicting. */
+    private void later() {
+        long jitter = ThreadLocalRandom.current().nextLong(pauseMillis);
+        Future<?> unused = timer.schedule(this::look, pauseMillis + jitter, TimeUnit.MILLISECONDS);
+        pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+    }
+}

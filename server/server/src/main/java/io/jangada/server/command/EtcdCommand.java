@@ -1,0 +1,96 @@
+package io.jangada.server.command;
+
+import io.jangada.server.JangadaServer;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.Setting;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** {@code etcd}: runs one server that is configured like etcd. */
+@Command(
+        name = "etcd",
+        versionProvider = EtcdVersionText.class,
+        sortOptions = false,
+        abbreviateSynopsis = true,
+        description = {
+            "Runs a Jangada server with the flags of etcd, until SIGTERM or SIGINT.",
+            "%nEach flag is also an environment variable (ETCD_DATA_DIR for --data-dir) and a key of the file in"
+                    + " --config-file. The other flags of etcd are accepted if they have no effect here.%n"
+        })
+final class EtcdCommand implements Callable<Integer> {
+    private final Map<String, String> environment;
+
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private EtcdCommand(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
+    /** Returns the command with all flags of etcd and all settings of this server. */
+    static CommandLine commandLine(Map<String, String> environment) {
+        CommandLine line = new CommandLine(new EtcdCommand(environment));
+        // As in Go: the last of several equal flags counts, and '@' and '-abc' have no special meaning.
+        line.setOverwrittenOptionsAllowed(true);
+        line.setExpandAtFiles(false);
+        line.setPosixClusteredShortOptionsAllowed(false);
+        line.getCommandSpec()
+                .addOption(OptionSpec.builder("-h", "-help", "--help")
+                        .usageHelp(true)
+                        .description("Print this text.")
+                        .build())
+                .addOption(OptionSpec.builder("-version", "--version")
+                        .versionHelp(true)
+                        .description("Print the version of etcd whose API this server has.")
+                        .build());
+        addOption(line, EtcdSettings.CONFIG_FILE, "FILE", "YAML file; if given, only its settings count.", false);
+        Set<String> others = new TreeSet<>(EtcdFlags.names());
+        for (Setting setting : Setting.values()) {
+            addOption(line, setting.key(), setting.valueLabel(), setting.description(), false);
+            others.remove(setting.key());
+        }
+        others.forEach(name -> addOption(line, name, "VALUE", "", true));
+        return line;
+    }
+
+    private static void addOption(CommandLine line, String name, String label, String description, boolean hidden) {
+        OptionSpec.Builder option = OptionSpec.builder("--" + name, "-" + name)
+                .type(String.class)
+                .paramLabel(label)
+                .description(description)
+                .hidden(hidden);
+        if (EtcdFlags.isSwitch(name)) {
+            option.arity("0..1").fallbackValue("true");
+        }
+        line.getCommandSpec().addOption(option.build());
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ProcessExit exit = new ProcessExit();
+        return exit.run(() -> {
+            ServerConfig config = EtcdSettings.read(flags(), environment);
+            ReadyReports reports =
+                    new ReadyReports(config.listenClientUrls(), environment.get(SystemdNotification.VARIABLE), exit);
+            JangadaServer server = JangadaServer.start(config, reports);
+            reports.listening();
+            return server;
+        });
+    }
+
+    private Map<String, String> flags() {
+        Map<String, String> flags = new LinkedHashMap<>();
+        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
+            String value = option.getValue();
+            flags.put(option.longestName().substring(2), value);
+        }
+        return flags;
+    }
+}

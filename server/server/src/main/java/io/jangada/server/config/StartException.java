@@ -1,0 +1,52 @@
+package io.jangada.server.config;
+
+import java.util.List;
+
+/** Thrown if the server cannot start. The message says why and what to do. */
+public final class StartException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String[] lines;
+
+    public StartException(String message) {
+        this(List.of(message));
+    }
+
+    public StartException(String message, Throwable cause) {
+        super(message, cause);
+        this.lines = new String[] {message};
+    }
+
+    /** Creates an exception whose message has several lines. */
+    public StartException(List<String> lines) {
+        super(String.join("\n", lines));
+        this.lines = lines.toArray(String[]::new);
+    }
+
+    /** Returns the lines of the message. A line break in one of them comes from a value, and must be escaped. */
+    public List<String> lines() {
+        return List.of(lines);
+    }
+
+    /** Returns an exception whose message consists of {@code what}, the reason, and for known errors, what to do. */
+    public static StartException of(String what, Throwable cause) {
+        return new StartException(what + ": " + reason(cause), cause);
+    }
+
+    private static String reason(Throwable failure) {
+        if (failure instanceof OutOfMemoryError) {
+            return "Java has too little memory or too few threads (" + failure.getMessage()
+                    + "). Raise the limits of this user or container, or set a larger heap in JANGADA_JAVA_OPTS, such"
+                    + " as -Xmx1g";
+        }
+        if (failure instanceof LinkageError) {
+            Throwable cause = failure.getCause();
+            // The cause of a missing class only repeats its name.
+            boolean missing = cause == null || cause instanceof ClassNotFoundException;
+            return "a part of the program cannot be loaded (" + (missing ? failure : cause)
+                    + "). The installation is incomplete or does not fit this system: install it again";
+        }
+        String message = failure.getMessage();
+        return failure instanceof Error || message == null ? failure.toString() : message;
+    }
+}

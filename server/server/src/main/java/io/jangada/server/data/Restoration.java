@@ -1,0 +1,195 @@
+package io.jangada.server.data;
+
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.PrivateFiles;
+import io.jangada.core.model.LogBase;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartException;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.NodeFolder;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Creates the data folder of a member of a new cluster that starts with the state in a backup. Restore all members of
+ * the new cluster from the same backup.
+ *
+ * <p>The log is created in a temporary subfolder, which a start ignores, and moved when it is complete. The identity is
+ * written last. If anything fails, the folder is left as it was.
+ */
+public final class Restoration {
+    private static final String LOCK = "LOCK";
+    private static final String STAGING = "restoring.tmp";
+    /**
+     * Files that an empty data folder may contain: the lock of a stopped server, the remains of an interrupted restore,
+     * and the folder that new file systems have.
+     */
+    private static final Set<String> IGNORED_FILES = Set.of(LOCK, STAGING, "lost+found");
+
+    private final BackupFile backup;
+    private final ServerConfig config;
+
+    private Restoration(BackupFile backup, ServerConfig config) {
+        this.backup = backup;
+        this.config = config;
+    }
+
+    /** The identity of the restored member and a description of the backup. */
+    public record Restored(Identity identity, BackupInfo info) {}
+
+    /**
+     * Creates the configured data folder.
+     *
+     * @throws StartException if this is not possible; the folder is unchanged then
+     */
+    public static Restored run(BackupFile backup, ServerConfig config) {
+        if (config.joins()) {
+            throw new StartException(
+                    "a backup can only be restored into a new cluster. Remove --join and --initial-cluster-state"
+                            + " existing; a member that joins a running cluster gets the state from its members");
+        }
+        Restoration restoration = new Restoration(backup, config);
+        Path path = config.dataDir();
+        boolean made = !Files.exists(path);
+        boolean locked = Files.exists(path.resolve(LOCK));
+        try {
+            if (Files.isDirectory(path)) {
+                restoration.requireEmpty(path);
+            }
+            try (DataFolder folder = DataFolder.open(path)) {
+                restoration.requireEmpty(path);
+                remove(path.resolve(STAGING));
+                return restoration.intoLocked(folder, made, locked);
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot restore the backup into " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Restored intoLocked(DataFolder folder, boolean made, boolean locked) throws IOException {
+        try {
+            return into(folder);
+        } catch (IOException | RuntimeException | Error e) {
+            try {
+                undo(folder, made, locked);
+            } catch (IOException undoing) {
+                e.addSuppressed(undoing);
+            }
+            throw e;
+        }
+    }
+
+    private void requireEmpty(Path folder) throws IOException {
+        try (Stream<Path> found = Files.list(folder)) {
+            List<String> names = found.map(path -> String.valueOf(path.getFileName()))
+                    .filter(name -> !IGNORED_FILES.contains(name))
+                    .sorted()
+                    .toList();
+            if (!names.isEmpty()) {
+                throw new StartException("the data folder " + folder + " (--data-dir) is not empty: it has "
+                        + String.join(", ", names.subList(0, Math.min(names.size(), 5)))
+                        + (names.size() > 5 ? ", …" : "")
+                        + ". Move the folder away, or choose a new or empty one");
+            }
+        }
+    }
+
+    private Restored into(DataFolder folder) throws IOException {
+        Path staging = folder.path().resolve(STAGING);
+        PrivateFiles.createFolder(staging);
+        Path log = staging.resolve("raft");
+        Identity[] identity = new Identity[1];
+        BackupInfo info = backup.restore((header, content) -> {
+            Identity self = identity(header);
+            identity[0] = self;
+            write(log, self, header, content);
+        });
+        force(staging);
+        Files.move(log, folder.log(), StandardCopyOption.ATOMIC_MOVE);
+        Files.delete(staging);
+        Identity self = identity[0];
+        new IdentityFile(folder.path()).write(self);
+        Path parent = folder.path().toAbsolutePath().getParent();
+        if (parent != null) {
+            force(parent);
+        }
+        return new Restored(self, info);
+    }
+
+    /**
+     * Returns the identity, which contains the backup's random number. So it is the same on all members, but differs
+     * from clusters that were created without a backup or from another one.
+     */
+    private Identity identity(BackupHeader header) {
+        return Identity.ofFounder(
+                config,
+                "restored from " + header.cluster() + " " + header.member() + " " + header.index() + " "
+                        + Long.toHexString(header.number()));
+    }
+
+    /**
+     * Writes a log that starts after a snapshot of the state. The term is at least that of the snapshot, so no earlier
+     * term can elect a leader.
+     */
+    private static void write(Path path, Identity self, BackupHeader header, BackupWriter.Content content)
+            throws IOException {
+        long index = Math.max(1, header.index());
+        long term = Math.max(1, header.term());
+        LogIdentity owner = new LogIdentity(self.cluster(), self.self());
+        NodeFolder.create(path, owner, new LogBase(index, term, true), self.initial(), new Content(content));
+    }
+
+    private record Content(BackupWriter.Content content) implements StateSnapshot {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            content.writeTo(out);
+        }
+
+        @Override
+        public void close() {
+            // The caller closes the file.
+        }
+    }
+
+    private static void undo(DataFolder folder, boolean made, boolean locked) throws IOException {
+        remove(folder.path().resolve("MEMBER"));
+        remove(folder.path().resolve("MEMBER.tmp"));
+        remove(folder.log());
+        remove(folder.path().resolve(STAGING));
+        if (!locked) {
+            remove(folder.path().resolve(LOCK));
+        }
+        if (made) {
+            remove(folder.path());
+        }
+    }
+
+    private static void remove(Path tree) throws IOException {
+        List<Path> files;
+        try (Stream<Path> found = Files.walk(tree)) {
+            files = found.sorted(Comparator.reverseOrder()).toList();
+        } catch (NoSuchFileException e) {
+            return;
+        }
+        for (Path file : files) {
+            Files.delete(file);
+        }
+    }
+
+    private static void force(Path folder) throws IOException {
+        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
+            names.force(true);
+        }
+    }
+}

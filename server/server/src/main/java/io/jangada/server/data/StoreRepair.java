@@ -1,0 +1,116 @@
+package io.jangada.server.data;
+
+import io.jangada.api.DamagedStateException;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.engine.DamagedStoreException;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.StoreDamage;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.config.StartException;
+import io.jangada.storage.ForcedMembership;
+import io.jangada.storage.LogInspection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the store of a server. A damaged store is set aside. The node then rebuilds its state from its own snapshot and
+ * log, or receives a snapshot from the leader.
+ *
+ * <p>If neither is possible, this node may have the only copy of the data. Then nothing is changed and the server does
+ * not start.
+ */
+final class StoreRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreRepair.class);
+
+    private final DataFolder folder;
+    private final Identity identity;
+
+    StoreRepair(DataFolder folder, Identity identity) {
+        this.folder = folder;
+        this.identity = identity;
+    }
+
+    KeyValueStore open() throws IOException {
+        try {
+            return KeyValueStore.onDisk(folder.store());
+        } catch (DamagedStoreException e) {
+            String source = source(e);
+            Path aside = StoreDamage.setAside(folder.store());
+            LOG.warn(
+                    "{}. The damaged data was moved to {}; delete that folder if you do not need it. This member gets"
+                            + " its state from {}",
+                    e.getMessage(),
+                    aside,
+                    source);
+            return KeyValueStore.onDisk(folder.store());
+        }
+    }
+
+    /**
+     * Opens a new store if the node could not start because the store was damaged; otherwise returns null. Close the
+     * damaged store first.
+     */
+    @Nullable
+    KeyValueStore replaceDamaged(RuntimeException failure) throws IOException {
+        if (!isDamage(failure)) {
+            return null;
+        }
+        StoreDamage.report(folder.store(), String.valueOf(failure.getMessage()));
+        return open();
+    }
+
+    private static boolean isDamage(@Nullable Throwable failure) {
+        return failure != null
+                && (failure instanceof DamagedStateException
+                        || (failure instanceof EngineException engine && engine.damage() != null)
+                        || isDamage(failure.getCause()));
+    }
+
+    /**
+     * Returns where the state will come from.
+     *
+     * @throws StartException if there is no other copy of it
+     */
+    private String source(DamagedStoreException damage) throws IOException {
+        if (Files.isDirectory(folder.log())) {
+            try {
+                ForcedMembership.describe(folder.log());
+                return "its own snapshot and log";
+            } catch (IOException e) {
+                LOG.warn("cannot rebuild the state from the log in {}: {}", folder.log(), e.getMessage());
+            }
+        }
+        if (hasOtherVoters()) {
+            return "a snapshot of the leader";
+        }
+        throw new StartException(
+                damage.getMessage()
+                        + ". It cannot be rebuilt: this member has no intact snapshot and log, and no other member has"
+                        + " the data. Nothing was changed. Restore a backup into an empty folder (jangada snapshot"
+                        + " restore), or repair the disk and restore the damaged files",
+                damage);
+    }
+
+    private boolean hasOtherVoters() throws IOException {
+        Membership latest = identity.initial();
+        if (Files.isDirectory(folder.log())) {
+            try (LogInspection log = LogInspection.open(folder.log())) {
+                LogState state = log.verdict().log();
+                List<MembershipAt> known = state == null ? List.of() : state.memberships();
+                latest = known.isEmpty() ? latest : known.get(known.size() - 1).membership();
+            }
+        }
+        // A member that joined later knows the other members only from its log.
+        List<NodeId> self = List.of(identity.self());
+        return latest.isNone() || !self.containsAll(latest.voters());
+    }
+}

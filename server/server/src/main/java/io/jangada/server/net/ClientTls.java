@@ -1,0 +1,132 @@
+package io.jangada.server.net;
+
+import io.jangada.api.internal.SafeText;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.StartException;
+import io.jangada.server.config.TlsSettings;
+import io.jangada.transport.tls.TlsCredentials;
+import io.jangada.transport.tls.TlsFailure;
+import io.jangada.transport.tls.TlsFiles;
+import io.jangada.transport.tls.WatchedCredentials;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.KeyedCertificate;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** TLS for the connections of clients. Changed certificate files are used for new connections. */
+public final class ClientTls implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
+    private static final Duration VALIDITY = Duration.ofDays(365);
+    private static final String[] PROTOCOLS = {"h2", "http/1.1"};
+
+    private final TlsSettings settings;
+    private final Supplier<TlsCredentials> credentials;
+    private final @Nullable WatchedCredentials files;
+
+    private ClientTls(TlsSettings settings, Supplier<TlsCredentials> credentials, @Nullable WatchedCredentials files) {
+        this.settings = settings;
+        this.credentials = credentials;
+        this.files = files;
+    }
+
+    /**
+     * Reads the certificates.
+     *
+     * @param urls the addresses of the server, for a certificate that signs itself
+     * @throws StartException if they cannot be used
+     */
+    public static ClientTls open(TlsSettings settings, List<HttpUrl> urls) {
+        try {
+            if (settings.certificates() == null || settings.key() == null) {
+                TlsCredentials own = selfSigned(urls);
+                return new ClientTls(settings, () -> own, null);
+            }
+            WatchedCredentials files = WatchedCredentials.open(
+                    "clients",
+                    new TlsFiles(
+                            settings.certificates(), settings.key(), settings.authorities(), settings.revocations()));
+            ClientTls tls = new ClientTls(settings, files::current, files);
+            tls.requireCipherSuites();
+            return tls;
+        } catch (IOException | GeneralSecurityException e) {
+            throw new StartException("cannot use TLS for clients: " + e.getMessage(), e);
+        }
+    }
+
+    private static TlsCredentials selfSigned(List<HttpUrl> urls) throws GeneralSecurityException {
+        List<String> hosts = urls.stream().map(HttpUrl::bareHost).distinct().toList();
+        return TlsCredentials.of(KeyedCertificate.selfSigned(
+                CertificateProfile.tls("jangada", hosts, Set.of(CertificateProfile.Use.SERVER), VALIDITY)));
+    }
+
+    private void requireCipherSuites() {
+        List<String> known = Arrays.asList(
+                credentials.get().context().getSupportedSSLParameters().getCipherSuites());
+        for (String suite : settings.cipherSuites()) {
+            if (!known.contains(suite)) {
+                close();
+                throw new StartException("the cipher suite '" + suite
+                        + "' (--cipher-suites) is unknown to this Java. It knows " + String.join(", ", known));
+            }
+        }
+    }
+
+    /** Returns when the certificate of the server expires. */
+    public Instant expiry() {
+        return credentials.get().earliestExpiry();
+    }
+
+    /** Lets a new connection begin with TLS. */
+    public void addTo(ChannelPipeline pipeline) {
+        SSLEngine engine = credentials.get().context().createSSLEngine();
+        engine.setUseClientMode(false);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setApplicationProtocols(PROTOCOLS);
+        parameters.setProtocols(settings.versions().toArray(String[]::new));
+        if (!settings.cipherSuites().isEmpty()) {
+            // As in etcd, the setting is about TLS 1.2. Of the few suites of TLS 1.3, all are secure.
+            parameters.setCipherSuites(Stream.concat(
+                            Arrays.stream(parameters.getCipherSuites()).filter(suite -> !suite.contains("_WITH_")),
+                            settings.cipherSuites().stream())
+                    .distinct()
+                    .toArray(String[]::new));
+        }
+        parameters.setNeedClientAuth(settings.authorities() != null);
+        engine.setSSLParameters(parameters);
+        SslHandler handler = new SslHandler(engine);
+        pipeline.addLast(handler);
+        Future<?> unused = handler.handshakeFuture().addListener(done -> {
+            Throwable failure = done.cause();
+            // Port scanners and load balancers close connections without a handshake.
+            if (failure != null && !(failure instanceof ClosedChannelException)) {
+                LOG.warn(
+                        "rejected the connection of a client at {}: {}",
+                        pipeline.channel().remoteAddress(),
+                        SafeText.escape(TlsFailure.of(failure).explain("this server")));
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        if (files != null) {
+            files.close();
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.jangada.server.net;
+
+import io.jangada.server.net.ClientBudget.Use;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request and the response to it. Use it on the event loop of its connection. Parts of a response are ignored if the
+ * client has left.
+ */
+public abstract class Exchange {
+    /** The objects of the server for a call, for each of its headers, and for each unsent write. */
+    private static final long CALL_BYTES = 1_700;
+
+    private static final long HEADER_BYTES = 128;
+    private static final long WRITE_BYTES = 256;
+
+    /** A response is written in slices of this size, which show whether its client makes progress. */
+    private static final int SLICE_BYTES = 128 << 10;
+
+    /** A percent sign that begins no escape stands for itself. Netty's decoder would throw an exception. */
+    private static final Pattern LONE_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
+
+    private final Map<String, String> commonHeaders = new LinkedHashMap<>(0);
+    private final Charge charge;
+    private @Nullable QueryStringDecoder target;
+
+    Exchange(Account account) {
+        this.charge = account.charge(this::revoke);
+    }
+
+    /** Receives the content of a request and the events of its exchange. */
+    public interface Listener {
+        /** Discards the content. */
+        Listener NONE = new Listener() {};
+
+        /**
+         * Receives a part of the content, which is released after this call.
+         *
+         * @return the number of bytes for which the client may send others; pass the rest to {@link Exchange#consumed}
+         */
+        default int received(ByteBuf part) {
+            return part.readableBytes();
+        }
+
+        /** Called when the whole request has been received. */
+        default void complete() {}
+
+        /** Called when the client can receive more after {@link Exchange#isWritable} was false. */
+        default void writable() {}
+
+        /** Called if the client has canceled the request or lost the connection before the end of the response. */
+        default void canceled() {}
+
+        /**
+         * Called if the client has not sent the whole request in time: after one or two minutes, and regularly while
+         * the exchange continues.
+         */
+        default void late() {}
+
+        /** Called if the budget takes the memory back. The exchange is aborted unless the response ends now. */
+        default void revoked() {}
+
+        /** Called if the server stops before the end of the response. The response must end now. */
+        default void stopped() {}
+    }
+
+    /** Returns the memory of this exchange, which is released when the response is sent or the client has left. */
+    public final Charge charge() {
+        return charge;
+    }
+
+    /** Charges the headers of a request whose content is still to come, and returns their memory. */
+    final long chargeHeaders(Iterator<Map.Entry<CharSequence, CharSequence>> headers) {
+        long bytes = CALL_BYTES;
+        while (headers.hasNext()) {
+            Map.Entry<CharSequence, CharSequence> header = headers.next();
+            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        charge.add(Use.REQUESTS, bytes);
+        charge.setReceiving(true);
+        return bytes;
+    }
+
+    /** Ends the exchange at once, so that its memory becomes free. */
+    abstract void revoke();
+
+    public abstract String method();
+
+    /** Returns the path with the query. */
+    abstract String target();
+
+    /** Returns the first header with this name, or null. */
+    public abstract @Nullable String header(CharSequence name);
+
+    public abstract Channel channel();
+
+    public final EventLoop eventLoop() {
+        return channel().eventLoop();
+    }
+
+    /** Begins a response whose parts follow. */
+    public final void begin(int status, String contentType, Map<String, String> headers) {
+        Map<String, String> all = new LinkedHashMap<>(commonHeaders);
+        all.put("content-type", contentType);
+        all.putAll(headers);
+        begin(status, all);
+    }
+
+    abstract void begin(int status, Map<String, String> headers);
+
+    /** Sends a part of the response, and charges it until it is sent. */
+    public final void write(ByteBuf part) {
+        long bytes = WRITE_BYTES + part.readableBytes();
+        charge.sending(bytes);
+        while (part.readableBytes() > SLICE_BYTES) {
+            Future<?> unused = send(part.readRetainedSlice(SLICE_BYTES)).addListener(sent -> charge.moved(SLICE_BYTES));
+        }
+        Future<?> unused = send(part).addListener(sent -> charge.sent(bytes));
+    }
+
+    abstract ChannelFuture send(ByteBuf part);
+
+    /** Ends the response. The future completes when the last byte was sent, or if that has failed. */
+    public abstract ChannelFuture end();
+
+    /** Returns whether the client has received most of the previous parts. */
+    public abstract boolean isWritable();
+
+    /** Lets the client send more content after {@link Listener#received} has returned a smaller number. */
+    public void consumed(int bytes) {}
+
+    /** Adds a header to the response, whatever it will be. */
+    public final void addHeader(String name, String value) {
+        commonHeaders.put(name, value);
+    }
+
+    public final String path() {
+        return decoded().path();
+    }
+
+    /** Returns all values of a parameter in the query. */
+    public final List<String> parameters(String name) {
+        return decoded().parameters().getOrDefault(name, List.of());
+    }
+
+    private QueryStringDecoder decoded() {
+        QueryStringDecoder known = target;
+        if (known == null) {
+            known = new QueryStringDecoder(LONE_PERCENT.matcher(target()).replaceAll("%25"));
+            target = known;
+        }
+        return known;
+    }
+
+    /** Sends a complete response. */
+    public final void respond(Response response) {
+        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+        Map<String, String> headers = new LinkedHashMap<>(response.headers());
+        headers.put("content-length", Integer.toString(body.length));
+        begin(response.status(), response.contentType(), headers);
+        if (body.length > 0 && !method().equals("HEAD")) {
+            write(Unpooled.wrappedBuffer(body));
+        }
+        ChannelFuture unused = end();
+    }
+
+    /** Sends the response when it is available, on whatever thread. */
+    public final void respond(CompletionStage<Response> response) {
+        Future<?> unused = response.whenComplete((value, failure) -> eventLoop()
+                        .execute(() -> respond(
+                                failure == null
+                                        ? value
+                                        : Response.text(500, "Internal Server Error: " + failure + "\n"))))
+                .toCompletableFuture();
+    }
+}

@@ -1,0 +1,50 @@
+package io.jangada.server.net;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.jangada.server.net.ClientBudget.Use;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The limits of requests, for gRPC and JSON, and the conversion of exceptions to errors.
+ *
+ * @param maxMessageBytes the maximum size of a message
+ * @param credentials gets the method of the current call, and throws an exception unless the call is from a user
+ * @param busy returns whether so many requests are in progress that connections with many calls must wait
+ * @param errors returns the status for an exception
+ */
+public record GrpcLimits(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors) {
+    /** A larger request is unpacked and parsed only for a client with valid credentials. */
+    public static final int ANONYMOUS_BYTES = 64 << 10;
+
+    private static final Set<String> WAITING_METHODS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
+
+    /** Returns the status with which a call ends that failed with an exception. */
+    @FunctionalInterface
+    public interface Errors {
+        Status statusOf(String call, Throwable failure);
+    }
+
+    /** Returns whether clients decide how long a call of this method lasts. */
+    static boolean isLasting(MethodDescriptor<?, ?> method) {
+        return method.getType() != MethodDescriptor.MethodType.UNARY
+                || WAITING_METHODS.contains(method.getFullMethodName());
+    }
+
+    /**
+     * Moves the memory of a call that is about to start to its next use.
+     *
+     * @throws io.grpc.StatusRuntimeException if there are too many lasting calls
+     */
+    public static void admit(MethodDescriptor<?, ?> method, Charge charge) {
+        long headerBytes = charge.release(Use.REQUESTS);
+        if (!isLasting(method)) {
+            charge.add(Use.WORK, headerBytes);
+        } else if (!charge.tryAdd(Use.LASTING, headerBytes + charge.release(Use.WORK))) {
+            charge.refused(Limit.LASTING_MEMORY);
+            throw ServerError.TOO_MANY_REQUESTS.status().asRuntimeException();
+        }
+    }
+}

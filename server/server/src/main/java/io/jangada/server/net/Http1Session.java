@@ -1,0 +1,293 @@
+package io.jangada.server.net;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.CombinedChannelDuplexHandler;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.util.AsciiString;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An HTTP/1.1 connection. Its requests are handled one after the other. If a client sends the next one early, it waits.
+ */
+final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSession {
+    private static final Logger LOG = LoggerFactory.getLogger(Http1Session.class);
+    private static final int MAX_LINE_BYTES = 16 << 10;
+    private static final int MAX_HEADER_BYTES = 64 << 10;
+    private static final int MAX_PART_BYTES = 64 << 10;
+    private static final int MAX_WAITING_PARTS = 16;
+    private static final int MAX_HEADERS = 256;
+    /** Short headers need objects of this many times their size. */
+    private static final int HEADER_GROWTH = 16;
+
+    private static final long LINGER_MILLIS = 200;
+
+    private final Routes routes;
+    private final HttpSessions sessions;
+    private final Account account;
+    private final Input input;
+    private final RequestTimer timer;
+    private final Queue<HttpObject> waiting = new ArrayDeque<>();
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable Http1Exchange current;
+    /** True if the whole request of the current exchange has been received. */
+    private boolean received;
+
+    private boolean stopping;
+
+    /** @param timer a handler before this one in the pipeline */
+    Http1Session(ConnectionParts connection, RequestTimer timer) {
+        this.routes = connection.routes();
+        this.sessions = connection.sessions();
+        this.account = connection.account();
+        this.input = connection.input();
+        input.setGrowth(HEADER_GROWTH);
+        this.timer = timer;
+    }
+
+    /** Netty's combined codec would count "100 Continue" as the response to a request. */
+    static ChannelHandler codec() {
+        return new CombinedChannelDuplexHandler<>(new Decoder(), new HttpResponseEncoder());
+    }
+
+    /** Also limits the number of headers. */
+    private static final class Decoder extends HttpRequestDecoder {
+        private int headers;
+
+        Decoder() {
+            super(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_PART_BYTES);
+        }
+
+        @Override
+        protected HttpMessage createMessage(String[] firstLine) throws Exception {
+            headers = 0;
+            return super.createMessage(firstLine);
+        }
+
+        @Override
+        protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+            if (++headers > MAX_HEADERS) {
+                throw new TooLongFrameException("the request has more than " + MAX_HEADERS + " headers");
+            }
+            return super.splitHeaderName(line, start, length);
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        sessions.opened(this);
+    }
+
+    private ChannelHandlerContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext channel, Object message) {
+        if (!(message instanceof HttpObject part)) {
+            ReferenceCountUtil.release(message);
+        } else if (received && current != null) {
+            waiting.add(part);
+            if (waiting.size() > MAX_WAITING_PARTS) {
+                input.setSuspended(true);
+            }
+        } else {
+            handle(part);
+        }
+    }
+
+    private void handle(HttpObject part) {
+        if (waiting.isEmpty()) {
+            input.decoded();
+        }
+        try {
+            DecoderResult result = part.decoderResult();
+            if (result.isFailure()) {
+                boolean large = result.cause() instanceof TooLongFrameException;
+                if (large) {
+                    account.refused(Limit.HEADER_BYTES);
+                }
+                reject(large ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE : HttpResponseStatus.BAD_REQUEST);
+                return;
+            }
+            if (part instanceof HttpRequest request) {
+                begin(request);
+            }
+            Http1Exchange exchange = current;
+            if (part instanceof HttpContent content && exchange != null) {
+                if (!exchange.hasEnded()) {
+                    int unused = exchange.listener().received(content.content());
+                }
+                if (part instanceof LastHttpContent) {
+                    received = true;
+                    timer.complete();
+                    exchange.charge().setReceiving(false);
+                    if (exchange.hasEnded()) {
+                        next();
+                    } else {
+                        exchange.listener().complete();
+                    }
+                }
+            }
+        } finally {
+            ReferenceCountUtil.release(part);
+        }
+    }
+
+    private void begin(HttpRequest request) {
+        received = false;
+        Http1Exchange exchange = new Http1Exchange(context(), account, request, this::responded);
+        current = exchange;
+        sessions.exchangeBegins();
+        exchange.begin(routes);
+        if (HttpUtil.is100ContinueExpected(request) && !exchange.hasBegun()) {
+            ChannelFuture unused = context()
+                    .writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+    }
+
+    private void responded() {
+        sessions.exchangeEnds();
+        if (received) {
+            // Not at once, because the listener of the current exchange is still running.
+            context().executor().execute(this::next);
+        }
+    }
+
+    /** Handles the next request, or closes the connection if there must be none. */
+    private void next() {
+        Http1Exchange last = current;
+        if (last == null || !last.hasEnded()) {
+            return;
+        }
+        if (stopping || !last.keepsConnection()) {
+            current = null;
+            close();
+            return;
+        }
+        if (!context().channel().isWritable()) {
+            return; // The client must read some of the previous responses first.
+        }
+        current = null;
+        while (!waiting.isEmpty() && (current == null || !received)) {
+            handle(waiting.remove());
+        }
+        if (waiting.isEmpty()) {
+            input.setSuspended(false);
+        }
+    }
+
+    private void close() {
+        waiting.forEach(ReferenceCountUtil::release);
+        waiting.clear();
+        Lingering.close(context().writeAndFlush(Unpooled.EMPTY_BUFFER), LINGER_MILLIS);
+    }
+
+    /** Rejects a request whose headers are not valid or not complete, and closes the connection. */
+    private void reject(HttpResponseStatus status) {
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
+        response.headers().set("content-length", 0).set("connection", "close");
+        Lingering.close(context().writeAndFlush(response), LINGER_MILLIS);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext channel) {
+        Http1Exchange exchange = current;
+        if (exchange == null || !channel.channel().isWritable()) {
+            return;
+        }
+        if (!exchange.hasEnded()) {
+            exchange.listener().writable();
+        } else if (received) {
+            channel.executor().execute(this::next);
+        }
+    }
+
+    /** Closes connections without a request. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext channel, Object event) {
+        if (event instanceof IdleStateEvent && (current == null || !received || current.hasEnded())) {
+            ChannelFuture unused = channel.close();
+        } else if (event == RequestTimer.LATE) {
+            late();
+        }
+    }
+
+    private void late() {
+        Http1Exchange exchange = current;
+        if (exchange == null) {
+            account.refused(Limit.REQUEST_TIME);
+            reject(HttpResponseStatus.REQUEST_TIMEOUT);
+        } else if (!received) {
+            exchange.closeAfterwards();
+            exchange.listener().late();
+            close();
+        }
+        // Otherwise, the client has sent the next request early, and it waits for the response to this one.
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext channel) {
+        Http1Exchange exchange = current;
+        if (exchange != null) {
+            exchange.connectionClosed();
+        }
+        waiting.forEach(ReferenceCountUtil::release);
+        waiting.clear();
+        sessions.closed(this);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
+        // Lost connections and invalid TLS records are normal.
+        if (!(cause instanceof IOException || cause.getCause() instanceof IOException)) {
+            LOG.error(
+                    "closing the connection from {} after an unexpected error",
+                    channel.channel().remoteAddress(),
+                    cause);
+        }
+        ChannelFuture unused = channel.close();
+    }
+
+    @Override
+    public void stop() {
+        context().executor().execute(() -> {
+            stopping = true;
+            Http1Exchange exchange = current;
+            if (exchange == null || exchange.hasEnded()) {
+                close();
+            } else {
+                exchange.closeAfterwards();
+                exchange.listener().stopped();
+                if (!received) {
+                    close();
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,161 @@
+package io.jangada.server.net;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.EventExecutor;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Listens for HTTP/1.1 and HTTP/2 on one or more addresses. */
+public final class HttpServer implements AutoCloseable {
+    private static final int MAX_UNACCEPTED_CONNECTIONS = 1024;
+
+    /** The time after which a client that sends nothing must answer a ping, or loses its connection. */
+    private static final int SILENCE_SECONDS = 60;
+
+    /**
+     * The bytes that are read from one connection before it is the turn of the next one: they can contain hundreds of
+     * calls.
+     */
+    private static final int MAX_READ_BYTES = 16 << 10;
+
+    private static final long LINGER_MILLIS = 200;
+    private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
+
+    private final HttpSessions sessions = new HttpSessions();
+    private final List<Channel> listening = new ArrayList<>();
+
+    /**
+     * Starts to listen.
+     *
+     * @throws RuntimeException or a checked exception of the network if an address cannot be used
+     */
+    public static HttpServer start(
+            EventLoopGroup eventLoops, List<HttpAddress> addresses, Routes routes, ClientLimits limits) {
+        HttpServer server = new HttpServer();
+        limits.budget().tickWith(tick -> runAfter(ClientBudget.TICK_MILLIS, eventLoops.iterator(), tick));
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(eventLoops)
+                .channel(channelType(eventLoops))
+                .option(ChannelOption.SO_BACKLOG, MAX_UNACCEPTED_CONNECTIONS)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(64, 2048, MAX_READ_BYTES).maxMessagesPerRead(1));
+        try {
+            for (HttpAddress address : addresses) {
+                server.listening.add(bootstrap
+                        .clone()
+                        .childHandler(server.new Connecting(address, routes, limits))
+                        .bind(address.address())
+                        .syncUninterruptibly()
+                        .channel());
+            }
+            return server;
+        } catch (Throwable e) {
+            server.stopListening();
+            throw e;
+        }
+    }
+
+    /** Runs a task after a pause, and after each event loop has looked at its sockets again. */
+    private static void runAfter(long millis, Iterator<EventExecutor> loops, Runnable task) {
+        EventExecutor loop = loops.next();
+        if (!loop.isShuttingDown()) {
+            Runnable next = loops.hasNext() ? () -> runAfter(0, loops, task) : task;
+            Future<?> unused = loop.schedule(next, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Prepares new connections. */
+    private final class Connecting extends ChannelInitializer<Channel> {
+        private final HttpAddress address;
+        private final Routes routes;
+        private final ClientLimits limits;
+
+        Connecting(HttpAddress address, Routes routes, ClientLimits limits) {
+            this.address = address;
+            this.routes = routes;
+            this.limits = limits;
+        }
+
+        @Override
+        protected void initChannel(Channel channel) {
+            InetAddress remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+            Account account = limits.budget().open(remote, channel.eventLoop(), limits.connections());
+            if (account == null) {
+                ByteBuf answer = EarlyAnswer.of("503 Service Unavailable", "The server has too many connections");
+                Lingering.close(channel.writeAndFlush(answer), LINGER_MILLIS);
+                return;
+            }
+            ConnectionParts client =
+                    new ConnectionParts(routes, sessions, account, new Input(account, channel), limits.request());
+            channel.pipeline().addLast(new IdleStateHandler(SILENCE_SECONDS, 0, 0));
+            Consumer<ChannelPipeline> tls = address.tls();
+            if (tls != null) {
+                channel.pipeline().addLast(new PlainTextAnswer());
+                tls.accept(channel.pipeline());
+                channel.pipeline()
+                        .get(SslHandler.class)
+                        .setHandshakeTimeoutMillis(limits.handshake().toMillis());
+            }
+            channel.pipeline()
+                    .addLast(client.input(), new RequestTimer(limits.request()), new ProtocolDetector(client));
+        }
+    }
+
+    /** Returns the type of listening channels for these event loops. */
+    public static Class<? extends ServerChannel> channelType(EventLoopGroup eventLoops) {
+        return eventLoops instanceof IoEventLoopGroup loops && loops.isIoType(EpollIoHandler.class)
+                ? EpollServerSocketChannel.class
+                : NioServerSocketChannel.class;
+    }
+
+    /** Returns the port number of the first address. */
+    public int port() {
+        return ((InetSocketAddress) listening.get(0).localAddress()).getPort();
+    }
+
+    /** Accepts no more connections. */
+    public void stopListening() {
+        listening.forEach(channel -> channel.close().awaitUninterruptibly());
+    }
+
+    /** Waits until all responses have ended, but not longer than this time. */
+    public void awaitResponses(Duration limit) throws InterruptedException {
+        sessions.awaitExchanges(limit.toNanos());
+    }
+
+    /** Ends all exchanges and closes all connections. */
+    @Override
+    public void close() {
+        stopListening();
+        try {
+            sessions.stop(CLOSING_TIME.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.jangada.server.net;
+
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.jangada.server.config.WebOrigins;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the gRPC methods to clients that send JSON over HTTP, at the paths of etcd: {@code POST /v3/kv/range}. Bytes
+ * are encoded in Base64.
+ */
+public final class JsonGateway {
+    private static final String[] PREFIXES = {"/v3/", "/v3beta/", "/v3alpha/"};
+
+    /** Otherwise, every page that is open in a browser on this machine could read and write the store. */
+    private static final Status FROM_WEB_PAGE = Status.PERMISSION_DENIED.withDescription(
+            "requests with the header Origin are rejected, because they come from web pages. To accept those of a page,"
+                    + " start the server with its origin in --cors");
+
+    private final GrpcServices services;
+    private final WebOrigins webOrigins;
+
+    /** Creates a gateway to these services, which accepts requests of these web pages. */
+    public JsonGateway(GrpcServices services, WebOrigins webOrigins) {
+        this.services = services;
+        this.webOrigins = webOrigins;
+    }
+
+    /** Starts a call. Returns null if there is no method at the path of the request. */
+    public Exchange.@Nullable Listener begin(Exchange exchange) {
+        ServerMethodDefinition<?, ?> method = methodAt(exchange.path());
+        if (method == null) {
+            return null;
+        }
+        if (!exchange.method().equals("POST")) {
+            exchange.respond(Response.methodNotAllowed("POST"));
+            return Exchange.Listener.NONE;
+        }
+        String origin = exchange.header("origin");
+        if (origin != null && !webOrigins.allows(origin)) {
+            exchange.respond(Response.json(403, JsonErrors.body(FROM_WEB_PAGE)));
+            return Exchange.Listener.NONE;
+        }
+        return new JsonRequest<>(exchange, method, services.limits());
+    }
+
+    private @Nullable ServerMethodDefinition<?, ?> methodAt(String path) {
+        for (String prefix : PREFIXES) {
+            if (path.startsWith(prefix)) {
+                String name = JsonPaths.methodAt(path.substring(prefix.length()));
+                return name == null ? null : services.methodAt("/" + name);
+            }
+        }
+        return null;
+    }
+}

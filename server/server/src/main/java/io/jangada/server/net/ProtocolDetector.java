@@ -1,0 +1,57 @@
+package io.jangada.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.timeout.IdleStateEvent;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Selects the version of HTTP by the first bytes of a connection. */
+final class ProtocolDetector extends ByteToMessageDecoder {
+    /** Each HTTP/2 connection begins with these bytes, which no request of HTTP/1.1 does. */
+    private static final byte[] HTTP2 = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
+
+    private static final long LINGER_MILLIS = 200;
+
+    private final ConnectionParts connection;
+
+    ProtocolDetector(ConnectionParts connection) {
+        this.connection = connection;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> unused) {
+        int count = Math.min(bytes.readableBytes(), HTTP2.length);
+        for (int i = 0; i < count; i++) {
+            if (bytes.getByte(bytes.readerIndex() + i) != HTTP2[i]) {
+                RequestTimer timer = context.pipeline().get(RequestTimer.class);
+                context.pipeline().addAfter(context.name(), "session", new Http1Session(connection, timer));
+                context.pipeline().replace(this, "codec", Http1Session.codec());
+                return;
+            }
+        }
+        if (count == HTTP2.length) {
+            context.pipeline().replace(this, "session", Http2Session.create(connection));
+        }
+    }
+
+    /** Closes connections on which the client has sent nothing, or too little. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof IdleStateEvent) {
+            ChannelFuture unused = context.close();
+        } else if (event == RequestTimer.LATE) {
+            Lingering.close(context.writeAndFlush(EarlyAnswer.LATE.duplicate()), LINGER_MILLIS);
+        } else {
+            super.userEventTriggered(context, event);
+        }
+    }
+
+    /** The connection was lost, or its TLS handshake has failed, which is logged there. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        ChannelFuture unused = context.close();
+    }
+}

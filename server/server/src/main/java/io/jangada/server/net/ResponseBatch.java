@@ -1,0 +1,133 @@
+package io.jangada.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersEncoder;
+import io.netty.util.concurrent.Future;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the frames of small, complete responses in one buffer. Netty's encoder needs several buffers, futures and
+ * queues for each frame. Used on the event loop of the connection.
+ *
+ * <p>The frames of that encoder pass this handler too. All frames keep their order, because they share the table for
+ * the compression of headers (RFC 7541).
+ */
+final class ResponseBatch extends ChannelOutboundHandlerAdapter {
+    /** A full batch is sent at once, so that the channel stays writable for a client that reads. */
+    private static final int FULL_BYTES = 32 << 10;
+
+    private static final int FIRST_BYTES = 512;
+
+    private final Http2HeadersEncoder encoder;
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable ByteBuffer frames;
+
+    /** The previous headers and trailers, if their encoded form is still valid. */
+    private @Nullable Encoded reusable;
+
+    private record Encoded(
+            Http2Headers headers, Http2Headers trailers, ByteBuffer headerBlock, ByteBuffer trailerBlock) {}
+
+    ResponseBatch(Http2HeadersEncoder encoder) {
+        this.encoder = encoder;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+    }
+
+    /** Adds a response. Each part must fit into a frame, and the headers and trailers must be immutable. */
+    void add(int stream, Http2Headers headers, byte[] content, Http2Headers trailers) throws Http2Exception {
+        Encoded encoded = reusable;
+        if (encoded == null || encoded.headers() != headers || encoded.trailers() != trailers) {
+            encoded = new Encoded(headers, trailers, encode(stream, headers), encode(stream, trailers));
+            // A header of one byte refers to the table. Others can change it.
+            int bytes = encoded.headerBlock().limit() + encoded.trailerBlock().limit();
+            reusable = bytes == headers.size() + trailers.size() ? encoded : null;
+        }
+        frame(
+                Http2FrameTypes.HEADERS,
+                Http2Flags.END_HEADERS,
+                stream,
+                encoded.headerBlock().array());
+        frame(Http2FrameTypes.DATA, 0, stream, content);
+        frame(
+                Http2FrameTypes.HEADERS,
+                Http2Flags.END_HEADERS | Http2Flags.END_STREAM,
+                stream,
+                encoded.trailerBlock().array());
+        if (frames != null && frames.position() >= FULL_BYTES) {
+            flush(Objects.requireNonNull(context));
+        }
+    }
+
+    private ByteBuffer encode(int stream, Http2Headers headers) throws Http2Exception {
+        ByteBuf block = Unpooled.buffer();
+        encoder.encodeHeaders(stream, headers, block);
+        return ByteBuffer.wrap(ByteBufUtil.getBytes(block));
+    }
+
+    private void frame(int type, int flags, int stream, byte[] content) {
+        int bytes = Http2CodecUtil.FRAME_HEADER_LENGTH + content.length;
+        if (frames == null) {
+            frames = ByteBuffer.allocate(FIRST_BYTES + bytes);
+        } else if (frames.remaining() < bytes) {
+            frames = ByteBuffer.allocate(2 * frames.capacity() + bytes).put(frames.flip());
+        }
+        frames.putInt(content.length << 8 | type)
+                .put((byte) flags)
+                .putInt(stream)
+                .put(content);
+    }
+
+    private void passOn() {
+        ByteBuffer batch = frames;
+        if (batch != null) {
+            frames = null;
+            ChannelFuture unused = Objects.requireNonNull(context)
+                    .write(Unpooled.wrappedBuffer(batch.flip()))
+                    .addListener(this::closeIfFailed);
+        }
+    }
+
+    /** After a lost frame, the client cannot decode further ones. */
+    private void closeIfFailed(Future<?> write) {
+        if (!write.isSuccess()) {
+            ChannelFuture unused = Objects.requireNonNull(context).close();
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext channel, Object frame, ChannelPromise promise) {
+        // Other headers change the table, and so do the settings that this frame can confirm.
+        reusable = null;
+        passOn();
+        ChannelFuture unused = channel.write(frame, promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext channel) {
+        passOn();
+        channel.flush();
+    }
+
+    @Override
+    public void close(ChannelHandlerContext channel, ChannelPromise promise) {
+        flush(channel);
+        ChannelFuture unused = channel.close(promise);
+    }
+}

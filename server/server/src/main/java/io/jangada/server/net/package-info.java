@@ -1,0 +1,8 @@
+/**
+ * The connections of clients: HTTP, gRPC, JSON and TLS, the memory budget, and the errors that clients receive. This
+ * package knows no service.
+ */
+@NullMarked
+package io.jangada.server.net;
+
+import org.jspecify.annotations.NullMarked;

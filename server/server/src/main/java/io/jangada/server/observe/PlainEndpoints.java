@@ -1,0 +1,74 @@
+package io.jangada.server.observe;
+
+import com.google.gson.JsonObject;
+import io.jangada.server.api.ApiVersion;
+import io.jangada.server.api.Backend;
+import io.jangada.server.net.Exchange;
+import io.jangada.server.net.Response;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The endpoints for monitoring, on the same port as the gRPC services. They accept only GET and HEAD.
+ *
+ * <ul>
+ *   <li>{@code /version} returns the etcd version whose API this server implements.
+ *   <li>{@code /metrics} returns the metrics in the text format that every Prometheus version can read.
+ *   <li>{@code /health} is described at {@link HealthEndpoint}, {@code /livez} and {@code /readyz} at
+ *       {@link HealthProbes}.
+ * </ul>
+ */
+public final class PlainEndpoints {
+    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
+
+    private final Backend backend;
+    private final MetricSources sources;
+
+    /** Created for the first request, because many servers never get one. */
+    private @Nullable ServerMetrics metrics;
+
+    public PlainEndpoints(Backend backend, MetricSources sources) {
+        this.backend = backend;
+        this.sources = sources;
+        endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
+        endpoints.put(
+                "/metrics",
+                exchange -> CompletableFuture.completedFuture(
+                        new Response(200, METRICS_TYPE, metrics().text(), Map.of())));
+        endpoints.put("/health", new HealthEndpoint(backend)::check);
+        new HealthProbes(backend).addTo(endpoints);
+    }
+
+    private synchronized ServerMetrics metrics() {
+        if (metrics == null) {
+            metrics = new ServerMetrics(backend, sources);
+        }
+        return metrics;
+    }
+
+    private static String version() {
+        JsonObject versions = new JsonObject();
+        versions.addProperty("etcdserver", ApiVersion.SERVER);
+        versions.addProperty("etcdcluster", ApiVersion.CLUSTER);
+        return versions.toString();
+    }
+
+    /** Responds to a request. Returns null if there is no endpoint at its path. */
+    public Exchange.@Nullable Listener begin(Exchange exchange) {
+        Function<Exchange, CompletableFuture<Response>> endpoint = endpoints.get(exchange.path());
+        if (endpoint == null) {
+            return null;
+        }
+        if (exchange.method().equals("GET") || exchange.method().equals("HEAD")) {
+            exchange.respond(endpoint.apply(exchange));
+        } else {
+            exchange.respond(Response.methodNotAllowed("GET"));
+        }
+        return Exchange.Listener.NONE;
+    }
+}

@@ -1,8 +1,0 @@
-package io.jangada.server.web;
-
-/** Selects what handles a request. */
-@FunctionalInterface
-public interface Routes {
-    /** Starts to handle a request whose headers have been received. The result receives its content. */
-    Exchange.Listener begin(Exchange exchange);
-}

@@ -1,0 +1,88 @@
+package io.jangada.server;
+
+import io.jangada.api.ClusterId;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.server.api.Backend;
+import io.jangada.server.api.ReadPool;
+import io.jangada.server.auth.AccessControl;
+import io.jangada.server.auth.Tokens;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.FakeNode;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.config.ServerLimits;
+import io.jangada.server.config.TokenSettings;
+import io.jangada.server.config.WebOrigins;
+import io.jangada.server.net.ClientBudget;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** The parts of a server without a client port, with a store in memory and a {@link FakeNode} that leads. */
+public final class TestMember implements AutoCloseable {
+    private final KeyValueStore store = KeyValueStore.inMemory();
+    private final FakeNode<KvResponse> node;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final Backend backend;
+
+    /** Creates the first of these members. */
+    public TestMember(long quotaBytes, NodeId... members) {
+        node = new FakeNode<>(members[0], store);
+        become(9, members);
+        LeaderWatch watch = new LeaderWatch(node);
+        Duration second = Duration.ofSeconds(1);
+        backend = new Backend(
+                node,
+                store,
+                new ClusterView(
+                        new ClusterId(5), members[0], () -> node.status().raft().membership()),
+                watch,
+                new ClusterRequests<>(node, watch, 100),
+                new MembershipRequests(node, watch),
+                new ReadPool(1, 1),
+                new AccessControl(store, Tokens.of(TokenSettings.simple(second)), true),
+                new ServerLimits(second, second, 1_000_000, 100, second, WebOrigins.NONE, quotaBytes),
+                ClientBudget.ofThisMachine(),
+                Timing.DEFAULT);
+    }
+
+    /** Sets the voters of the cluster; its identity is 0 if there may be older members. */
+    public void become(long identity, NodeId... voters) {
+        node.become(new Membership(List.of(voters), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(), identity));
+    }
+
+    public KvResponse propose(KvRequest request) {
+        return node.propose(KvCommands.encode(request)).join();
+    }
+
+    public Backend backend() {
+        return backend;
+    }
+
+    public KeyValueStore store() {
+        return store;
+    }
+
+    public FakeNode<KvResponse> node() {
+        return node;
+    }
+
+    public ScheduledExecutorService timer() {
+        return timer;
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        store.close();
+    }
+}

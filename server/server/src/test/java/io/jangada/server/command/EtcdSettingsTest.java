@@ -1,0 +1,168 @@
+package io.jangada.server.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.HistoryLimit;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.InitialMember;
+import io.jangada.server.config.PeerTlsSettings;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.transport.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The conversion of etcd's flags, variables and files to settings of this server. */
+class EtcdSettingsTest {
+    private final Path folder;
+
+    EtcdSettingsTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @Test
+    void theDefaultsAreThoseOfEtcd() {
+        ServerConfig config = EtcdSettings.read(Map.of(), Map.of());
+        assertThat(config.name()).isEqualTo("default");
+        assertThat(config.dataDir()).isEqualTo(Path.of("default.etcd"));
+        assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(2379);
+        assertThat(config.listenPeerUrl().port()).isEqualTo(2380);
+    }
+
+    @Test
+    void flagsAndVariablesAreCombined() {
+        ServerConfig config = EtcdSettings.read(
+                Map.of("name", "n2", "initial-cluster", "n1=http://a:1,n2=http://b:2"),
+                Map.of(
+                        "ETCD_AUTO_COMPACTION_RETENTION", "8",
+                        "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s",
+                        "ETCD_DATA_DIR", "",
+                        "JANGADA_NAME", "other",
+                        "PATH", "/bin"));
+        assertThat(config.name()).isEqualTo("n2");
+        assertThat(config.dataDir()).isEqualTo(Path.of("n2.etcd"));
+        assertThat(config.members())
+                .containsExactly(
+                        new InitialMember("n1", new HttpUrl("a", 1)), new InitialMember("n2", new HttpUrl("b", 2)));
+        assertThat(config.history()).isEqualTo(new HistoryLimit(Duration.ofHours(8), 0));
+        assertThat(config.limits().watchProgressInterval()).isEqualTo(Duration.ofSeconds(5));
+    }
+
+    /** Etcd rejects this too, because neither of the values would be expected. */
+    @Test
+    void aSettingIsNotBothAFlagAndAVariable() {
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of("name", "a"), Map.of("ETCD_NAME", "b")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessage("both the flag --name and the environment variable ETCD_NAME are set. Remove one of them");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            peer-auto-tls       | true            | needs a URL that starts with https://
+            enable-v2           | true            | does not have the v2 API
+            auth-token          | jwt,pub-key=a   | sign-method is missing
+            max-txn-ops         | 129             | at most 128 operations
+            host-whitelist      | example.com     | does not check host names
+            force-new-cluster   | true            | jangada recover
+            """)
+    void aMissingFeatureIsReported(String flag, String value, String reason) {
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of(flag, value), Map.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith("flag --" + flag + ": " + flag + " '" + value + "' cannot be used: ")
+                .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cert-file, ''",
+        "client-cert-auth, false",
+        "enable-v2, false",
+        "auth-token, simple",
+        "proxy, off",
+        "max-txn-ops, 128",
+        "host-whitelist, *",
+        "force-new-cluster, false",
+        "logger, zap",
+        "unsafe-no-fsync, true",
+        "unknown-to-this-version, x"
+    })
+    void otherValuesAreAccepted(String flag, String value) {
+        assertThat(EtcdSettings.read(Map.of(flag, value), Map.of()))
+                .isEqualTo(EtcdSettings.read(Map.of(), Map.of()))
+                .isEqualTo(EtcdSettings.read(
+                        Map.of(), Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value)));
+    }
+
+    @Test
+    void aFileReplacesFlagsAndVariables() throws IOException {
+        Path file = file("""
+                name: from-file
+                listen-client-urls: http://127.0.0.1:3001,http://127.0.0.1:3002
+                wal-dir:
+                log-outputs: [stderr]
+                client-transport-security:
+                  cert-file:
+                  client-cert-auth: false
+                """);
+        ServerConfig config = EtcdSettings.read(
+                Map.of("config-file", file.toString(), "name", "from-flag"), Map.of("ETCD_NAME", "from-environment"));
+        assertThat(config.name()).isEqualTo("from-file");
+        assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(3001, 3002);
+        assertThat(EtcdSettings.read(Map.of(), Map.of("ETCD_CONFIG_FILE", file.toString())))
+                .isEqualTo(config);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            peer-transport-security: {cert-file: a.crt} | peer-cert-file 'a.crt' cannot be used: it needs a URL that
+            client-transport-security: {client-cert-auth: true} | client-cert-auth 'true' cannot be used: the authority
+            nmae: n1                                    | unknown key 'nmae'
+            election-timeout: soon                      | election-timeout 'soon' cannot be used
+            """)
+    void anErrorInAFileHasItsLine(String content, String reason) throws IOException {
+        Path file = file("# a comment\n" + content + "\n");
+        assertThatThrownBy(() -> EtcdSettings.read(Map.of("config-file", file.toString()), Map.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith(file + ":2: " + reason);
+    }
+
+    @Test
+    void theFlagsOfPeersForTlsAreUsed() throws IOException {
+        Path file = file("""
+                listen-peer-urls: https://127.0.0.1:2380
+                peer-transport-security:
+                  cert-file: n1.crt
+                  key-file: n1.key
+                  trusted-ca-file: ca.crt
+                  client-cert-auth: true
+                """);
+        PeerTlsSettings tls = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of())
+                .security()
+                .peers();
+        assertThat(tls)
+                .isEqualTo(new PeerTlsSettings(
+                        new TlsFiles(Path.of("n1.crt"), Path.of("n1.key"), Path.of("ca.crt"), null), false))
+                .isEqualTo(EtcdSettings.read(
+                                Map.of(
+                                        "listen-peer-urls", "https://127.0.0.1:0",
+                                        "peer-cert-file", "n1.crt",
+                                        "peer-key-file", "n1.key",
+                                        "peer-client-cert-auth", "true"),
+                                Map.of("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt"))
+                        .security()
+                        .peers());
+    }
+
+    private Path file(String content) throws IOException {
+        return Files.writeString(folder.resolve("etcd.yaml"), content);
+    }
+}

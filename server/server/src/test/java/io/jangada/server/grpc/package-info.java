@@ -1,4 +1,0 @@
-@NullMarked
-package io.jangada.server.grpc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,268 @@
+package io.jangada.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.jangada.core.model.NodeId;
+import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.kv.model.AuthRequest;
+import io.jangada.kv.model.AuthorizedRequest;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.server.ClientPort;
+import io.jangada.server.TestMember;
+import io.jangada.server.auth.AccessControl;
+import io.jangada.server.client.CallProblem;
+import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.client.ServerTrust;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.TlsSettings;
+import io.jangada.transport.tls.TlsCredentials;
+import io.jangada.transport.tls.TlsFiles;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.CertificateProfile.Use;
+import io.jangada.transport.x509.KeyedCertificate;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the client port through real sockets with TLS. */
+class ClientTlsTest {
+    private static final Duration DAY = Duration.ofDays(1);
+
+    private final KeyedCertificate authority =
+            KeyedCertificate.selfSigned(CertificateProfile.authority("authority", DAY));
+    private final TestMember member = new TestMember(0, NodeId.of(1));
+    private final Path folder;
+
+    ClientTlsTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    private static CertificateProfile profile(Use use) {
+        return CertificateProfile.tls("n1", List.of("127.0.0.1"), Set.of(use), DAY);
+    }
+
+    private Path write(String name, String text) throws IOException {
+        return Files.writeString(folder.resolve(name), text);
+    }
+
+    private TlsFiles write(String name, KeyedCertificate certificate) throws IOException {
+        return new TlsFiles(
+                write(name + ".crt", certificate.certificatePem()),
+                write(name + ".key", certificate.keyPem()),
+                null,
+                null);
+    }
+
+    /** Writes the files and opens a port on which a server certificate for 127.0.0.1 is used. */
+    private ClientPort open(boolean checksClients, List<String> versions) throws IOException {
+        return open(profile(Use.SERVER), checksClients, versions);
+    }
+
+    private ClientPort open(CertificateProfile own, boolean checksClients, List<String> versions) throws IOException {
+        Path authorities = write("ca.crt", authority.certificatePem());
+        TlsFiles server = write("server", authority.issue(own));
+        return ClientPort.open(
+                member.backend(),
+                List.of(new HttpUrl(true, "127.0.0.1", 0)),
+                new TlsSettings(
+                        server.certificates(),
+                        server.key(),
+                        checksClients ? authorities : null,
+                        null,
+                        checksClients,
+                        false,
+                        List.of(),
+                        versions),
+                null);
+    }
+
+    private ClientPort open(boolean checksClients) throws IOException {
+        return open(checksClients, List.of("TLSv1.2", "TLSv1.3"));
+    }
+
+    private static long count(ClientPort port, ServerTrust trust) {
+        return ServerEndpoint.parse("https://127.0.0.1:" + port.number(), trust, Duration.ofSeconds(20))
+                .kv()
+                .range(RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("a"))
+                        .setSerializable(true)
+                        .build())
+                .getCount();
+    }
+
+    @AfterEach
+    void close() {
+        member.close();
+    }
+
+    @Test
+    void grpcClientsVerifyTheServer() throws Exception {
+        try (ClientPort port = open(false)) {
+            assertThat(count(port, ServerTrust.of(folder.resolve("ca.crt"), null)))
+                    .isZero();
+
+            ServerTrust ofJava = ServerTrust.ofJava();
+            assertThatThrownBy(() -> count(port, ofJava))
+                    .isInstanceOf(StatusRuntimeException.class)
+                    .satisfies(failure ->
+                            assertThat(CallProblem.neverSent(failure)).isTrue())
+                    .satisfies(failure ->
+                            assertThat(CallProblem.unreachable(failure)).contains("certificate"));
+        }
+    }
+
+    @Test
+    void clientsRefuseAnExpiredCertificateAndOneOfAnotherHost() throws Exception {
+        Instant yesterday = Instant.now().minus(DAY);
+        for (CertificateProfile wrong : List.of(
+                profile(Use.SERVER).withValidity(yesterday.minus(DAY), yesterday),
+                CertificateProfile.tls("n1", List.of("n2.example.org"), Set.of(Use.SERVER), DAY),
+                profile(Use.CLIENT))) {
+            try (ClientPort port = open(wrong, false, List.of("TLSv1.3"))) {
+                ServerTrust trust = ServerTrust.of(folder.resolve("ca.crt"), null);
+                assertThatThrownBy(() -> count(port, trust))
+                        .satisfies(failure -> assertThat(CallProblem.unreachable(failure))
+                                .startsWith("its certificate is not accepted: "));
+            }
+        }
+    }
+
+    @Test
+    void clientsNeedACertificateOfTheAuthority() throws Exception {
+        try (ClientPort port = open(true)) {
+            Path authorities = folder.resolve("ca.crt");
+            TlsFiles valid = write("client", authority.issue(profile(Use.CLIENT)));
+            assertThat(count(port, ServerTrust.of(authorities, valid))).isZero();
+
+            Instant yesterday = Instant.now().minus(DAY);
+            TlsFiles expired = write(
+                    "expired", authority.issue(profile(Use.CLIENT).withValidity(yesterday.minus(DAY), yesterday)));
+            TlsFiles foreign = write("foreign", KeyedCertificate.selfSigned(profile(Use.CLIENT)));
+            for (TlsFiles files : new @Nullable TlsFiles[] {null, expired, foreign}) {
+                ServerTrust trust = ServerTrust.of(authorities, files);
+                assertThatThrownBy(() -> count(port, trust))
+                        .isInstanceOf(StatusRuntimeException.class)
+                        .satisfies(failure ->
+                                assertThat(CallProblem.unreachable(failure)).contains("certificate"));
+            }
+        }
+    }
+
+    @Test
+    void theCommonNameOfACertificateIsAUser() throws Exception {
+        for (KvRequest request : List.of(
+                new AuthRequest.AddUser("root", ""),
+                new AuthRequest.AddRole("root"),
+                new AuthRequest.GrantRole("root", "root"),
+                new AuthRequest.AddUser("guest", ""),
+                new AuthRequest.Enable(AccessControl.newTokenKey()))) {
+            assertThat(member.propose(AuthorizedRequest.ofServer(request))).isNotInstanceOf(KvResponse.Refused.class);
+        }
+        try (ClientPort port = open(true)) {
+            Path authorities = folder.resolve("ca.crt");
+            assertThat(count(port, ServerTrust.of(authorities, certificateOf("root"))))
+                    .isZero();
+            for (String name : List.of("guest", "stranger")) {
+                ServerTrust trust = ServerTrust.of(authorities, certificateOf(name));
+                assertThatThrownBy(() -> count(port, trust)).hasMessageContaining("etcdserver: permission denied");
+            }
+        }
+    }
+
+    private TlsFiles certificateOf(String user) throws IOException {
+        return write(user, authority.issue(CertificateProfile.tls(user, List.of(), Set.of(Use.CLIENT), DAY)));
+    }
+
+    /** Clients with HTTP/1.1 get the whole answer and the end of the TLS connection, not only of the socket. */
+    @Test
+    void plainHttpWorksWithEachVersion() throws Exception {
+        for (String version : List.of("TLSv1.2", "TLSv1.3")) {
+            write("ca.crt", authority.certificatePem());
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {TlsCredentials.trustOf(folder.resolve("ca.crt"))}, null);
+            try (ClientPort port = open(false, List.of(version));
+                    SSLSocket socket = (SSLSocket)
+                            context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port.number())) {
+                socket.setSoTimeout(20_000);
+                request(socket, "/metrics");
+                assertThat(socket.getSession().getProtocol()).isEqualTo(version);
+                assertThat(read(socket))
+                        .startsWith("HTTP/1.1 200 ")
+                        .contains("jangada_certificate_expiry_seconds{connections=\"clients\"} ");
+            }
+        }
+    }
+
+    /** A resumed session would skip the check of the certificate, which may have expired since. */
+    @Test
+    void sessionsAreResumedOnlyIfClientsNeedNoCertificate() throws Exception {
+        TlsFiles own = write("client", authority.issue(profile(Use.CLIENT)));
+        for (String version : List.of("TLSv1.2", "TLSv1.3")) {
+            for (boolean checksClients : List.of(true, false)) {
+                try (ClientPort port = open(checksClients, List.of(version))) {
+                    SSLContext context =
+                            TlsCredentials.read(own).context(TlsCredentials.trustOf(folder.resolve("ca.crt")));
+                    long first = sessionCreationTime(context, port);
+                    while (System.currentTimeMillis() <= first) {
+                        Thread.onSpinWait();
+                    }
+                    assertThat(sessionCreationTime(context, port) == first)
+                            .as(version)
+                            .isEqualTo(!checksClients);
+                }
+            }
+        }
+    }
+
+    private static long sessionCreationTime(SSLContext context, ClientPort port) throws IOException {
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port.number())) {
+            socket.setSoTimeout(20_000);
+            request(socket, "/version");
+            assertThat(read(socket)).startsWith("HTTP/1.1 200 ");
+            return socket.getSession().getCreationTime();
+        }
+    }
+
+    @Test
+    void aClientWithoutTlsIsRejected() throws Exception {
+        try (ClientPort port = open(false)) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.number())) {
+                socket.setSoTimeout(20_000);
+                request(socket, "/version");
+                assertThat(read(socket)).startsWith("HTTP/1.1 400 ").contains("Use https://");
+            }
+        }
+    }
+
+    private static void request(Socket socket, String path) throws IOException {
+        OutputStream out = socket.getOutputStream();
+        out.write(("GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII));
+        out.flush();
+    }
+
+    private static String read(Socket socket) throws IOException {
+        InputStream in = socket.getInputStream();
+        return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+    }
+}

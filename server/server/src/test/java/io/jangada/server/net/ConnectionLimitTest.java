@@ -1,0 +1,79 @@
+package io.jangada.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Opens more connections than the server accepts. */
+class ConnectionLimitTest {
+    private static final byte[] ONE = {127, 0, 0, 1};
+    private static final byte[] OTHER = {127, 0, 0, 2};
+
+    private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final HttpServer server = HttpServer.start(
+            eventLoops,
+            List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
+            exchange -> {
+                exchange.respond(Response.json(200, "{}"));
+                return Exchange.Listener.NONE;
+            },
+            new ClientLimits(new ClientBudget(256 << 20), 4, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+
+    private Socket connect(byte... address) throws IOException {
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), server.port(), InetAddress.getByAddress(address), 0);
+        socket.setSoTimeout(20_000);
+        return socket;
+    }
+
+    private static String get(Socket socket) throws IOException {
+        socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        server.stopListening();
+        server.awaitResponses(Duration.ofSeconds(1));
+        server.close();
+        Future<?> unused = eventLoops.shutdownGracefully();
+    }
+
+    @Test
+    void oneAddressCannotLockOutOthers() throws Exception {
+        try (Socket first = connect(ONE);
+                Socket second = connect(ONE);
+                Socket third = connect(ONE);
+                Socket other = connect(OTHER)) {
+            assertThat(get(first)).isEqualTo("HTTP/1.1 200");
+            assertThat(get(second)).isEqualTo("HTTP/1.1 200");
+            assertThat(get(third)).isEqualTo("HTTP/1.1 503");
+            assertThat(get(other)).isEqualTo("HTTP/1.1 200");
+        }
+        assertThat(answerAfterClosing()).isEqualTo("HTTP/1.1 200");
+    }
+
+    /** The server notices the end of a connection soon. */
+    private String answerAfterClosing() throws IOException {
+        String answer = "";
+        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (!answer.endsWith("200") && System.nanoTime() < end) {
+            try (Socket next = connect(ONE)) {
+                answer = get(next);
+            }
+        }
+        return answer;
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.jangada.server.web;
-
-import org.jspecify.annotations.NullMarked;
