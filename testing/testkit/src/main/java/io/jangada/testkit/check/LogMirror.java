@@ -168,10 +168,12 @@ public final class LogMirror {
         }
         boolean forgotten = reportedLoss.isAfter(durable.lastPosition())
                 && reportedLoss.isAfter(state.promised().certain())
-                && reportedLoss.isAfter(found.lastPosition());
+                && reportedLoss.isAfter(found.lastPosition())
+                && !hasAllThatALeaderKept(found);
         if (forgotten) {
-            throw broken("no longer reports that it may have acknowledged entries up to " + reportedLoss
-                    + ": it recovered " + found + " and reports " + state.promised());
+            throw broken(
+                    "no longer reports that it may have acknowledged entries up to " + reportedLoss + ": it recovered "
+                            + found + " and reports " + state.promised() + "; later writes were " + unsynced);
         }
         ledger.begins(this, found.base(), found.baseTerm());
         for (long index = found.base() + 1; index <= Math.min(reached.base(), found.last()); index++) {
@@ -189,6 +191,25 @@ public final class LogMirror {
         noteOwnEntry();
         reportedLoss = state.promised().certain();
         return lost;
+    }
+
+    /**
+     * Returns whether unsynced writes have restored the reported loss and then truncated the log, and the node has
+     * found every entry that the truncation kept. The removed entries conflict with a leader's log, so they were not
+     * committed (§5.4), and a node without damage would lack them too.
+     */
+    private boolean hasAllThatALeaderKept(LogContents found) {
+        LogContents log = durable.copy();
+        for (WriteBatch batch : unsynced) {
+            LogContents beforeTruncation = log.copy();
+            beforeTruncation.begin(batch);
+            boolean restored = !reportedLoss.isAfter(beforeTruncation.lastPosition());
+            if (restored && batch.truncates() && found.last() >= batch.truncateAfter()) {
+                return true;
+            }
+            log.apply(batch);
+        }
+        return false;
     }
 
     /** As {@link #recovered(LogState, List, List, CommittedLedger)}, for a log without gaps. */
