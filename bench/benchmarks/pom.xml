@@ -55,6 +55,17 @@
       <artifactId>jangada-etcd-proto</artifactId>
     </dependency>
     <dependency>
+      <!-- Only for the load generator. The server and its libraries stay off the class path of measured nodes. -->
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-cli</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
       <scope>test</scope>

@@ -34,10 +34,22 @@
 
   <dependencies>
     <dependency>
-      <!-- Only the interface of a node and the load. The libraries must not share a class path with Jangada. -->
+      <!-- Only the interface of a node. The libraries must not share a class path with Jangada. -->
       <groupId>io.jangada</groupId>
       <artifactId>jangada-bench</artifactId>
       <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Only the load generator. -->
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-cli</artifactId>
+      <scope>runtime</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

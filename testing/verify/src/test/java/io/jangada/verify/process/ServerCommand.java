@@ -65,7 +65,7 @@ public final class ServerCommand {
     }
 
     /** Returns the jar that {@code ./jangada server} runs, or empty if it is not packaged. */
-    public static Optional<Path> packagedServer() {
+    private static Optional<Path> packagedServer() {
         return packaged("server");
     }
 
