@@ -24,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary encoding of requests in the Raft log; docs/internals/store.md describes every byte. Later versions must be
- * able to read all older formats.
+ * The binary encoding of requests in the Raft log; docs/internals/formats/store.md describes every byte. Later versions
+ * must be able to read all older formats.
  */
 public final class KvCommands {
     private static final int FORMAT = 1;

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The encoding of users, roles and settings in the records of a store. docs/internals/store.md describes every byte.
+ * The encoding of users, roles and settings in the records of a store. docs/internals/formats/store.md describes every
+ * byte.
  */
 public final class AuthRecords {
     private static final int ENABLED = 1;

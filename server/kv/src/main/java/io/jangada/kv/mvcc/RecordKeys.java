@@ -4,7 +4,7 @@ import io.jangada.kv.model.Bytes;
 import java.util.Arrays;
 
 /**
- * The keys of the records in the engine (see the table in docs/internals/store.md).
+ * The keys of the records in the engine (see the table in docs/internals/formats/store.md).
  *
  * <ul>
  *   <li>{@code 00} the format; {@code 01} applied index, revision and so on; {@code 02} the applied index for which the

@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes the state of a store as a stream (docs/internals/store.md describes the format). The same state produces the
- * same bytes on every node: compacted versions are left out, whether or not a node has already removed them. Keeps one
- * record in memory.
+ * Writes the state of a store as a stream (docs/internals/formats/store.md describes the format). The same state
+ * produces the same bytes on every node: compacted versions are left out, whether or not a node has already removed
+ * them. Keeps one record in memory.
  */
 public final class StateWriter {
     static final byte[] MAGIC = "JKVS".getBytes(StandardCharsets.US_ASCII);

@@ -1,4 +1,4 @@
-/** What operators see of a server: health checks, metrics and log lines. */
+/** The health checks, metrics and log lines of a server. */
 @NullMarked
 package io.jangada.server.observe;
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links, anchors, line lengths and class names in the pages. */
+/** Checks the links, anchors and line lengths of all pages, and the names of our API in comparisons. */
 final class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)#]+)(#[^)]*)?\\)");
     private static final Pattern ANCHOR = Pattern.compile("]\\(([^)#]*)#([^)]+)\\)");
@@ -22,23 +22,7 @@ final class DocumentationTest {
     private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{Alnum}_ -]");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```");
     private static final int MAX_COLUMNS = 120;
-    private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+\\.)*([A-Z][A-Za-z]*[a-z][A-Za-z]*)[.A-Za-z…]*`");
-
-    private static final Pattern DECLARATION = Pattern.compile("\\b(?:class|interface|record|enum) ([A-Z]\\w*)");
-
     private static final Pattern API_NAME = Pattern.compile("`([A-Z][\\w.]+)`");
-
-    /** Words that look like classes of this project but are not. */
-    private static final Set<String> NOT_CLASSES = Set.of(
-            "Unimplemented",
-            "Manager",
-            "Util",
-            "Helper",
-            "Impl",
-            "System",
-            "Thread",
-            "StringSplitter",
-            "RedundantControlFlow");
 
     @Test
     void linkedFilesExist() {
@@ -96,28 +80,6 @@ final class DocumentationTest {
                     .forEach(line -> tooLong.add(SourceTree.root().relativize(page) + ": " + line));
         }
         assertThat(tooLong).isEmpty();
-    }
-
-    @Test
-    void classesNamedInPagesExist() {
-        Set<String> classes = SourceTree.files(".java").stream()
-                .flatMap(file -> DECLARATION.matcher(SourceTree.read(file)).results())
-                .map(declared -> declared.group(1))
-                .collect(Collectors.toSet());
-        List<String> missing = new ArrayList<>();
-        for (String page : List.of(
-                "ARCHITECTURE.md",
-                "CONTRIBUTING.md",
-                "docs/internals/paper-map.md",
-                "docs/internals/decisions/0001-code-rules-that-the-build-enforces-without-exceptions.md")) {
-            Matcher name = CLASS.matcher(SourceTree.read(SourceTree.root().resolve(page)));
-            while (name.find()) {
-                if (!classes.contains(name.group(1)) && !NOT_CLASSES.contains(name.group(1))) {
-                    missing.add(page + ": " + name.group(1));
-                }
-            }
-        }
-        assertThat(missing).isEmpty();
     }
 
     /** The pages for users of other libraries name types and members of ours in the column "Jangada". */

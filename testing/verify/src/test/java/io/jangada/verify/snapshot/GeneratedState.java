@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 
 /**
- * The state of a key-value store in the format of docs/internals/store.md, generated while it is written. Each key has
- * a random value of {@link #VALUE_BYTES} bytes, which cannot be compressed.
+ * The state of a key-value store in the format of docs/internals/formats/store.md, generated while it is written. Each
+ * key has a random value of {@link #VALUE_BYTES} bytes, which cannot be compressed.
  *
  * @param keys the number of keys, at most a million
  */
