@@ -16,10 +16,7 @@ final class NetworkMeters {
     record Traffic(long sentBytes, long receivedBytes, long droppedMessages, long decodingNanos) {}
 
     NetworkMeters(TaggedRegistry registry) {
-        for (Class<?> message : Message.class.getPermittedSubclasses()) {
-            String type = message.getSimpleName();
-            byType.put(type, registry.timer("jangada.messages", Tags.of("type", type), "Time to handle a message"));
-        }
+        addTimers(Message.class, registry);
         registry.total("jangada.net.sent", "bytes", "Bytes sent to other nodes", () -> traffic.sentBytes());
         registry.total("jangada.net.received", "bytes", "Bytes from other nodes", () -> traffic.receivedBytes());
         registry.total(
@@ -29,6 +26,17 @@ final class NetworkMeters {
                 "seconds",
                 "Time to decode and queue messages",
                 () -> traffic.decodingNanos() / 1e9);
+    }
+
+    private void addTimers(Class<?> message, TaggedRegistry registry) {
+        if (message.isSealed()) {
+            for (Class<?> subtype : message.getPermittedSubclasses()) {
+                addTimers(subtype, registry);
+            }
+        } else {
+            String type = message.getSimpleName();
+            byType.put(type, registry.timer("jangada.messages", Tags.of("type", type), "Time to handle a message"));
+        }
     }
 
     void handled(String type, long nanos) {

@@ -2,12 +2,14 @@ package io.jangada.core;
 
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Recovered;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.role.Roles;
 import io.jangada.core.step.Effects;
@@ -21,6 +23,9 @@ import java.util.function.Predicate;
  * <p>This class has no threads and does no I/O. The caller passes the time to each call, and a seed at the start, so
  * the same calls always return the same effects. After each call, carry out the effects in the order that
  * {@link Effects} describes, before you make the next call.
+ *
+ * <p>The effects can contain {@linkplain io.jangada.core.message.ExtensionMessage extension messages}. If your encoder
+ * tests the classes of messages, call {@link ExtensionCodec#encode} first.
  *
  * <p>Not thread-safe.
  */
@@ -59,10 +64,10 @@ public final class Raft {
 
     /**
      * Handles a message from a peer and adds its effects to {@code effects}. An invalid message is ignored or rejected;
-     * it never causes an exception.
+     * it never causes an exception. An extension message may have its own type or that of its base message.
      */
     public void receive(Message message, long nowNanos, Effects effects) {
-        roles.receive(message, nowNanos, effects);
+        roles.receive(ExtensionCodec.decode(message), nowNanos, effects);
     }
 
     /** Returns the time at which the caller must call {@link #step} with {@link Event.Tick}. */
@@ -134,6 +139,11 @@ public final class Raft {
      */
     public NodeId rejectedBy() {
         return roles.rejectedBy();
+    }
+
+    /** Returns the other members whose latest connection was from a version without this feature. */
+    public List<NodeId> membersWithout(PeerFeature feature) {
+        return roles.membersWithout(feature);
     }
 
     /**

@@ -6,9 +6,8 @@ import static io.jangada.core.Core.ME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Recovered;
-import io.jangada.core.message.ChangeResponse;
-import io.jangada.core.message.ForwardOutcome;
-import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.message.RemovalReport;
+import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.MemberInfo;
@@ -32,10 +31,10 @@ class RemovalAfterDamageTest {
         core.step(new Event.PeerConnected(A, 12, true));
         core.after(1_000);
 
-        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.NOT_LEADER, null, 7));
+        core.receive(new RemovalReport(A, ME, 4, 7, Source.NON_LEADER));
         assertThat(core.raft.isRemoved()).as("after the answer of a follower").isFalse();
 
-        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.REFUSED, ChangeRefusal.NOT_A_MEMBER, 14));
+        core.receive(new RemovalReport(A, ME, 4, 14, Source.LEADER_OF_FORMER_MEMBER));
         assertThat(core.raft.isRemoved()).as("after the answer of the leader").isTrue();
     }
 
@@ -56,10 +55,10 @@ class RemovalAfterDamageTest {
         core.step(new Event.PeerConnected(A, 12, true));
         core.after(1_000);
 
-        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.NOT_LEADER, null, 7));
+        core.receive(new RemovalReport(A, ME, 4, 7, Source.NON_LEADER));
         assertThat(core.raft.isRemoved()).as("after the answer of a follower").isFalse();
 
-        core.receive(new ChangeResponse(A, ME, 4, 0, ForwardOutcome.REFUSED, ChangeRefusal.NOTHING_TO_CHANGE, 14));
+        core.receive(new RemovalReport(A, ME, 4, 14, Source.LEADER));
         assertThat(core.raft.isRemoved()).as("after the answer of the leader").isTrue();
     }
 

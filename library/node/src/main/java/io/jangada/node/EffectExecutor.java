@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
@@ -53,7 +54,7 @@ final class EffectExecutor<R> {
         this.workers = workers;
         this.requests = requests;
         this.stages = new CommandStages(workers.monitor().meters());
-        this.deferred = new DeferredMessages(message -> transport.send(group, message));
+        this.deferred = new DeferredMessages(this::send);
         this.startIndex = startIndex;
         this.passedToApplier = startIndex;
     }
@@ -70,9 +71,9 @@ final class EffectExecutor<R> {
         return workers.applier();
     }
 
-    /** Sends a message that is no effect of the current step. The protocol tolerates duplicates. */
+    /** Passes a message to the transport, which gets only base messages. The protocol tolerates duplicates. */
     void send(Message message) {
-        transport.send(group, message);
+        transport.send(group, ExtensionCodec.encode(message));
     }
 
     /**
@@ -102,7 +103,7 @@ final class EffectExecutor<R> {
             workers.journal().submit(write);
         }
         for (var message : effects.messages()) {
-            transport.send(group, message);
+            send(message);
         }
         for (var promise : effects.promises()) {
             deferred.add(promise);

@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import java.util.HashSet;

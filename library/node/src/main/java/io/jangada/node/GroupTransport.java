@@ -4,10 +4,13 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.Message;
-import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import java.util.Set;
 
 /** The view of one group on a {@link SharedTransport}. Drops the messages of unrelated groups with the same id. */
 final class GroupTransport implements Transport {
@@ -36,8 +39,7 @@ final class GroupTransport implements Transport {
             @Override
             public void receive(Message message) {
                 // A node that is about to found the group must get an answer, especially if it is not a member.
-                boolean founds = message instanceof ReadIndexRequest request
-                        && request.requestId() == ReadIndexRequest.FOUNDING_ID;
+                boolean founds = ExtensionCodec.decode(message) instanceof FoundingQuery;
                 if (founds || contacts.accepts(message.from())) {
                     receiver.receive(message);
                 }
@@ -59,8 +61,8 @@ final class GroupTransport implements Transport {
             }
 
             @Override
-            public void peerReadsRestores(NodeId peer, boolean reads) {
-                receiver.peerReadsRestores(peer, reads);
+            public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+                receiver.peerConnected(peer, incarnation, features);
             }
 
             @Override

@@ -5,6 +5,9 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.GroupRow;
+import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import java.util.List;
@@ -26,7 +29,7 @@ final class HostHeartbeats implements Worker, MessageReceiver {
     private final Map<NodeId, PeerHost> peers = new ConcurrentHashMap<>();
 
     private volatile Set<NodeId> members = Set.of();
-    private Map<GroupId, GroupRow> table = Map.of();
+    private Map<Long, GroupRow> table = Map.of();
     private List<GroupId> withoutLeader = List.of();
     private long version;
     private long nextNanos;
@@ -65,7 +68,7 @@ final class HostHeartbeats implements Worker, MessageReceiver {
                 table = groups.table();
                 withoutLeader = table.entrySet().stream()
                         .filter(row -> row.getValue().leader().isNone())
-                        .map(Map.Entry::getKey)
+                        .map(row -> new GroupId(row.getKey()))
                         .toList();
                 version++;
             }
@@ -76,8 +79,7 @@ final class HostHeartbeats implements Worker, MessageReceiver {
                 // Other hosts get heartbeats only on demand, so that two former peers do not keep each other connected.
                 if (alive && (members.contains(id) || peer.awaitsAnswer() || leadsWaitingNode(id, peer))) {
                     transport.send(
-                            SharedTransport.HOST_GROUP,
-                            peer.next(version, table).toMessage(self, id));
+                            SharedTransport.HOST_GROUP, ExtensionCodec.encode(peer.next(self, id, version, table)));
                 } else if (!members.contains(id) && peer.isSilent()) {
                     peers.remove(id);
                 }
@@ -98,8 +100,7 @@ final class HostHeartbeats implements Worker, MessageReceiver {
 
     @Override
     public void receive(Message message) {
-        HostHeartbeat heartbeat = HostHeartbeat.of(message);
-        if (heartbeat != null) {
+        if (ExtensionCodec.decode(message) instanceof HostHeartbeat heartbeat) {
             add(message.from()).received(heartbeat, clock.nanoTime());
         }
     }

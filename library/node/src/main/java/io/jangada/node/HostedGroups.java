@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.message.GroupRow;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,12 +51,12 @@ final class HostedGroups implements Worker {
         return changed.getAndSet(false);
     }
 
-    Map<GroupId, GroupRow> table() {
-        Map<GroupId, GroupRow> table = new HashMap<>();
+    Map<Long, GroupRow> table() {
+        Map<Long, GroupRow> table = new HashMap<>();
         loops.forEach((group, loop) -> {
             GroupRow row = loop.row();
             if (row != null) {
-                table.put(group, row);
+                table.put(group.value(), row);
             }
         });
         return table;

@@ -1,15 +1,18 @@
 package io.jangada.node;
 
 import io.jangada.api.spi.MessageReceiver;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
+import java.util.Set;
 
-/** Passes the calls of the transport to the inbox of a node. */
+/** Passes the calls of the transport to the inbox of a node, and decodes extension messages. */
 record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
     @Override
     public void receive(Message message) {
-        inbox.receive(message);
+        inbox.receive(ExtensionCodec.decode(message));
     }
 
     @Override
@@ -28,8 +31,9 @@ record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
     }
 
     @Override
-    public void peerReadsRestores(NodeId peer, boolean reads) {
-        inbox.restores().peerReadsRestores(peer, reads);
+    public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+        inbox.event(new Event.PeerFeatures(peer, features));
+        inbox.connected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
     }
 
     @Override
@@ -49,7 +53,7 @@ record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
 
     @Override
     public void notSent(Message message) {
-        if (Redelivery.isRequestOrAnswer(message)) {
+        if (Redelivery.isRequestOrAnswer(ExtensionCodec.decode(message))) {
             inbox.notSent(message);
         }
     }

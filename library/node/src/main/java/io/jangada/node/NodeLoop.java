@@ -10,6 +10,7 @@ import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
@@ -106,6 +107,11 @@ final class NodeLoop<R> implements Worker {
     Optional<Duration> sinceLeaderContact() {
         return reports.sinceLeaderContact(
                 status.current().raft().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
+    }
+
+    /** See {@link Raft#membersWithout}. Only for the thread of the loop. */
+    List<NodeId> membersWithout(PeerFeature feature) {
+        return raft.membersWithout(feature);
     }
 
     /** Returns the protocol's part of the status. Only for the thread of the loop. */

@@ -7,6 +7,7 @@ import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import java.io.InterruptedIOException;
@@ -128,7 +129,7 @@ final class OpenRestore {
         if (overdue) {
             return failed("the time ran out while this node " + step.activity + ". Retry with a longer timeout", null);
         }
-        List<NodeId> outdated = inbox.restores().outdatedAmong(RequestErrors.otherMembers(status));
+        List<NodeId> outdated = loop.membersWithout(PeerFeature.RESTORES);
         return outdated.isEmpty()
                 ? null
                 : failed(

@@ -1,6 +1,9 @@
 package io.jangada.node;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.message.GroupRow;
+import io.jangada.core.message.HostHeartbeat;
+import io.jangada.core.model.NodeId;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +18,7 @@ final class PeerHost {
 
     private final Consumer<GroupId> changed;
     /** Empty while the host is silent. */
-    private volatile Map<GroupId, GroupRow> table = Map.of();
+    private volatile Map<Long, GroupRow> table = Map.of();
 
     private volatile long heardAtNanos;
     private long version;
@@ -34,7 +37,7 @@ final class PeerHost {
     /** Returns null if the host is silent or does not run the group. */
     @Nullable
     GroupRow row(GroupId group) {
-        return table.get(group);
+        return table.get(group.value());
     }
 
     long heardAtNanos() {
@@ -44,7 +47,7 @@ final class PeerHost {
     synchronized void received(HostHeartbeat heartbeat, long nowNanos) {
         answers = true;
         acknowledged = heartbeat.acknowledged();
-        Map<GroupId, GroupRow> sent = heartbeat.table();
+        Map<Long, GroupRow> sent = heartbeat.table();
         awaitsAnswer |= sent != null || heartbeat.version() != version;
         if (sent != null || heartbeat.version() == version) {
             heardAtNanos = nowNanos;
@@ -70,23 +73,26 @@ final class PeerHost {
         return version == 0;
     }
 
-    private void replace(long newVersion, Map<GroupId, GroupRow> next) {
-        Map<GroupId, GroupRow> previous = table;
+    private void replace(long newVersion, Map<Long, GroupRow> next) {
+        Map<Long, GroupRow> previous = table;
         version = newVersion;
         table = next;
         next.forEach((group, row) -> {
             if (!row.equals(previous.get(group))) {
-                changed.accept(group);
+                changed.accept(new GroupId(group));
             }
         });
-        previous.keySet().stream().filter(group -> !next.containsKey(group)).forEach(changed);
+        previous.keySet().stream()
+                .filter(group -> !next.containsKey(group))
+                .map(GroupId::new)
+                .forEach(changed);
     }
 
     /** Returns the next heartbeat for this host. A silent host gets no table, because it may never answer. */
-    synchronized HostHeartbeat next(long ownVersion, Map<GroupId, GroupRow> ownTable) {
+    synchronized HostHeartbeat next(NodeId self, NodeId host, long ownVersion, Map<Long, GroupRow> ownTable) {
         boolean needsTable = (answers || version != 0) && acknowledged != ownVersion;
         answers = false;
         awaitsAnswer = false;
-        return new HostHeartbeat(ownVersion, version, needsTable ? ownTable : null);
+        return new HostHeartbeat(self, host, ownVersion, version, needsTable ? ownTable : null);
     }
 }

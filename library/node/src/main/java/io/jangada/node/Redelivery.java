@@ -53,9 +53,7 @@ final class Redelivery<R> {
     }
 
     private static boolean isAnswer(Message message) {
-        // Request id 0 marks the report of a removal, which could be outdated on the next connection.
-        return message instanceof ForwardResponse
-                || (message instanceof ChangeResponse answer && answer.requestId() != 0);
+        return message instanceof ForwardResponse || message instanceof ChangeResponse;
     }
 
     /** Handles a report about connections; ignores others. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Damage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;

@@ -7,7 +7,6 @@ import io.jangada.api.MetricsListener;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.message.CommitNotice;
-import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
@@ -17,7 +16,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -281,14 +279,6 @@ class IdleGroupsTest {
         hosts.pass(2_100);
         eachGroup(group ->
                 assertThat(hosts.node(1, group).status().disk().space()).isEqualTo(scarce));
-    }
-
-    @Test
-    void anInvalidHeartbeatIsIgnored() {
-        for (byte[] bytes : List.of(new byte[0], new byte[18], Arrays.copyOf(new byte[] {2}, 17))) {
-            assertThat(HostHeartbeat.of(new ForwardRequest(NodeId.of(1), NodeId.of(2), 0, 0, bytes)))
-                    .isNull();
-        }
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.jangada.core.message.AppendRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SpaceLevel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -381,7 +383,7 @@ class RestoreTest {
     void aMemberOfAnOlderVersionPreventsARestoreUntilItIsUpgraded() {
         NodeId old = id(group.followerOf(leader));
         long lastIndex = leader.status().raft().lastIndex();
-        requireNonNull(group.receivers.get(id(leader))).peerReadsRestores(old, false);
+        requireNonNull(group.receivers.get(id(leader))).peerConnected(old, 0, Set.of(PeerFeature.WITNESSES));
         CompletableFuture<Long> rejected = restore("a");
         group.pass(100);
         assertThat(failureOf(rejected))
@@ -389,7 +391,7 @@ class RestoreTest {
                 .hasMessageContaining("[" + old + "] run an older version");
         assertThat(leader.status().raft().lastIndex()).isEqualTo(lastIndex);
 
-        requireNonNull(group.receivers.get(id(leader))).peerReadsRestores(old, true);
+        requireNonNull(group.receivers.get(id(leader))).peerConnected(old, 0, Set.of(PeerFeature.values()));
         CompletableFuture<Long> restored = restore("a");
         group.pass(100);
 

@@ -94,7 +94,7 @@ final class GreetingCheck {
      */
     GreetingAnswer answer(RefusalReason reason, String text) {
         boolean otherIds = reason == RefusalReason.OTHER_CLUSTER || reason == RefusalReason.WRONG_RECEIVER;
-        return otherIds && !members.identities().known().isEmpty()
+        return otherIds && !members.announcement().identities().isEmpty()
                 ? GreetingAnswer.refusedByGroup(reason, config.incarnation(), text)
                 : GreetingAnswer.refused(reason, text);
     }

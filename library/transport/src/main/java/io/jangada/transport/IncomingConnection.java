@@ -2,13 +2,13 @@ package io.jangada.transport;
 
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Frame;
 import io.jangada.transport.wire.FrameDecoder;
 import io.jangada.transport.wire.FrameLayout;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
-import io.jangada.transport.wire.GroupIdentities;
 import io.jangada.transport.wire.MalformedFrameException;
 import io.jangada.transport.wire.Protocol;
 import io.jangada.transport.wire.RefusalReason;
@@ -43,7 +43,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
     private boolean ended;
     private volatile @Nullable Greeting accepted;
     private volatile @Nullable InetSocketAddress announcedAddress;
-    private volatile @Nullable GroupIdentities identities;
+    private volatile @Nullable Announcement announcement;
     private NodeId peer = NodeId.NONE;
     private @Nullable FrameDecoder frames;
     private @Nullable ScheduledFuture<?> greetingTimeout;
@@ -154,8 +154,8 @@ final class IncomingConnection extends ByteToMessageDecoder {
                         5,
                         suffix -> LOG.info("node {} connected from {}{}{}", peer, remote, what, suffix));
         all.accepted(greeting, this);
-        GroupIdentities own = context.directory().identities();
-        identities = own;
+        Announcement own = context.directory().announcement();
+        announcement = own;
         var unused = ctx.writeAndFlush(
                 Unpooled.wrappedBuffer(GreetingAnswer.accepted(context.config().incarnation(), own)
                         .encode()),
@@ -297,8 +297,8 @@ final class IncomingConnection extends ByteToMessageDecoder {
      * nothing to compare.
      */
     void closeIfEarly() {
-        GroupIdentities sent = identities;
-        if (sent != null && sent.known().isEmpty()) {
+        Announcement sent = announcement;
+        if (sent != null && sent.identities().isEmpty()) {
             close("it was accepted before this node knew the identity of its group");
         }
     }

@@ -5,7 +5,7 @@ import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.transport.wire.GroupIdentities;
+import io.jangada.transport.wire.Announcement;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,7 +39,7 @@ final class MemberDirectory {
     private final Map<GroupId, Membership> byGroup = new LinkedHashMap<>();
 
     private volatile Map<NodeId, Member> members;
-    private volatile GroupIdentities identities = new GroupIdentities(Map.of());
+    private volatile Announcement announcement = Announcement.ofThisVersion(Map.of());
 
     MemberDirectory(TransportConfig config, LogThrottle throttle) {
         this.config = config;
@@ -62,7 +62,7 @@ final class MemberDirectory {
         Map<GroupId, Long> identified = new HashMap<>();
         byGroup.forEach((known, latest) -> identified.put(known, latest.identity()));
         identified.values().removeIf(identity -> identity == 0);
-        identities = new GroupIdentities(identified);
+        announcement = Announcement.ofThisVersion(identified);
         if (byGroup.isEmpty()) {
             members = configured();
             return;
@@ -143,18 +143,18 @@ final class MemberDirectory {
         return member == null ? "" : member.text();
     }
 
-    /** Returns the identities of the groups that have one. */
-    GroupIdentities identities() {
-        return identities;
+    /** Returns the features of this version, and the identities of the groups that have one. */
+    Announcement announcement() {
+        return announcement;
     }
 
     /**
      * Returns the reason why a peer with these identities cannot be in the same group as this node, or null if it can.
      */
     @Nullable
-    String groupMismatch(NodeId peer, GroupIdentities theirs) {
-        for (Map.Entry<GroupId, Long> own : identities.known().entrySet()) {
-            Long other = theirs.known().get(own.getKey());
+    String groupMismatch(NodeId peer, Announcement theirs) {
+        for (Map.Entry<GroupId, Long> own : announcement.identities().entrySet()) {
+            Long other = theirs.identities().get(own.getKey());
             if (other != null && !other.equals(own.getValue())) {
                 return "node " + peer + " and node " + config.self() + " belong to different groups ("
                         + Long.toHexString(other) + " and " + Long.toHexString(own.getValue())

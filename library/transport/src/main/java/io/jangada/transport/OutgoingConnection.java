@@ -1,12 +1,11 @@
 package io.jangada.transport;
 
-import io.jangada.api.GroupId;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
-import io.jangada.transport.wire.GroupIdentities;
 import io.jangada.transport.wire.MalformedFrameException;
 import io.jangada.transport.wire.OutgoingFrame;
 import io.jangada.transport.wire.RefusalReason;
@@ -16,7 +15,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,10 +55,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     private boolean ending;
     private long peerIncarnation;
     /** The group identities of the peer; null if its version does not know them. */
-    private @Nullable GroupIdentities peerGroups;
-
-    private boolean peerReadsWitnesses;
-    private boolean peerReadsRestores;
+    private Announcement announcement = Announcement.NONE;
 
     private String end = "closed by the peer";
 
@@ -93,17 +88,9 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         return peerIncarnation;
     }
 
-    boolean peerReadsWitnesses() {
-        return peerReadsWitnesses;
-    }
-
-    boolean peerReadsRestores() {
-        return peerReadsRestores;
-    }
-
-    /** Returns whether the peer can read a membership with a group identity. */
-    boolean peerReadsIdentities() {
-        return peerGroups != null;
+    /** Returns the features and groups in the answer of the peer. */
+    Announcement announcement() {
+        return announcement;
     }
 
     boolean isAccepted() {
@@ -113,11 +100,6 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     /** See {@link GreetingAnswer#isRefusalOfGroup}. */
     Refusal refusalOfGroup() {
         return refusal;
-    }
-
-    /** Returns the groups for which the peer has reported an identity. */
-    Set<GroupId> peerGroups() {
-        return peerGroups == null ? Set.of() : peerGroups.known().keySet();
     }
 
     /** Returns whether the kernel has accepted everything that was sent. */
@@ -145,9 +127,8 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     /** Returns the reason why this peer must get no messages, or null if there is none. */
     private @Nullable String reasonToClose() {
         String problem = context.directory().incarnationMismatch(peer, peerIncarnation);
-        GroupIdentities groups = peerGroups;
-        if (problem == null && groups != null) {
-            problem = context.directory().groupMismatch(peer, groups);
+        if (problem == null) {
+            problem = context.directory().groupMismatch(peer, announcement);
         }
         TlsEndpoint tls = context.tls();
         ChannelHandlerContext ctx = channelContext;
@@ -212,9 +193,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
             return;
         }
         peerIncarnation = reply.incarnation();
-        peerGroups = GroupIdentities.ofText(reply.text());
-        peerReadsRestores = GroupIdentities.announcesRestores(reply.text());
-        peerReadsWitnesses = GroupIdentities.announcesWitnesses(reply.text());
+        announcement = reply.announcement();
         String reasonToClose = reasonToClose();
         if (reasonToClose != null) {
             end(ctx, reasonToClose);

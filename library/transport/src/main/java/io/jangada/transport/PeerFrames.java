@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
 /**
  * Encodes and decodes messages in the peer protocol (docs/internals/formats/wire.md), for other transports than
  * {@link TcpTransport}. Stateless and thread-safe.
+ *
+ * <p>An {@link io.jangada.core.message.ExtensionMessage} has the frame of its base message, and is decoded as that
+ * message. The node that receives it restores the type.
  */
 public final class PeerFrames {
     private PeerFrames() {}

@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.Frame;
 import java.util.Collection;
 import java.util.Map;
@@ -60,11 +61,11 @@ final class Receivers {
 
     void peerConnected(MessageReceiver receiver, NodeId peer, OutgoingConnection connection) {
         try {
+            Announcement announced = connection.announcement();
             receiver.peerKnowsGroup(
-                    peer, connection.peerGroups().stream().anyMatch(group -> receiver.equals(byGroup.get(group))));
-            receiver.peerReadsRestores(peer, connection.peerReadsRestores());
-            receiver.peerReadsWitnesses(peer, connection.peerReadsWitnesses());
-            receiver.peerConnected(peer, connection.peerIncarnation(), connection.peerReadsIdentities());
+                    peer,
+                    announced.identities().keySet().stream().anyMatch(group -> receiver.equals(byGroup.get(group))));
+            receiver.peerConnected(peer, connection.peerIncarnation(), announced.features());
         } catch (RuntimeException e) {
             failed("new connection to node " + peer, e);
         }

@@ -143,7 +143,7 @@ public final class TcpTransport implements Transport {
     public void register(GroupId group, MessageReceiver receiver) {
         context.receivers().register(group, receiver);
         if (!closed.get()) {
-            if (context.directory().identities().known().containsKey(group)) {
+            if (context.directory().announcement().identities().containsKey(group)) {
                 incoming.closeEarly();
             }
             peers.forEachLink(link -> link.reportTo(receiver));

@@ -11,7 +11,8 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.transport.wire.GroupIdentities;
+import io.jangada.transport.wire.Announcement;
+import io.jangada.transport.wire.GreetingAnswer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -130,10 +131,9 @@ class GroupIdentityTest {
         for (long group = 1; group <= 100; group++) {
             many.put(new GroupId(group), -group);
         }
-        GroupIdentities read = Objects.requireNonNull(GroupIdentities.ofText(new GroupIdentities(many).toText()));
-        assertThat(read.known()).hasSizeGreaterThan(14);
-        assertThat(many).containsAllEntriesOf(read.known());
-        assertThat(GroupIdentities.ofText("")).isNull();
-        assertThat(GroupIdentities.ofText("groups")).isEqualTo(new GroupIdentities(Map.of()));
+        Announcement read =
+                GreetingAnswer.accepted(1, Announcement.ofThisVersion(many)).announcement();
+        assertThat(read.identities()).hasSizeGreaterThan(14);
+        assertThat(many).containsAllEntriesOf(read.identities());
     }
 }

@@ -12,7 +12,6 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
-import io.jangada.transport.wire.GroupIdentities;
 import io.jangada.transport.wire.RefusalReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,7 +87,7 @@ class OutgoingConnectionTest {
     void theAnswerShowsWhetherAPeerReadsWitnesses(boolean current) throws Exception {
         try (TcpTransport node = start();
                 RawPeer peer = accept()) {
-            String text = current ? new GroupIdentities(Map.of()).toText() : "groups 1=7";
+            String text = current ? "groups witnesses restores" : "groups 1=7";
             peer.send(new GreetingAnswer(3, 0, 0, text).encode());
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             assertThat(receiver.readWitnesses.contains(N2)).isEqualTo(current);
@@ -101,7 +100,7 @@ class OutgoingConnectionTest {
     void theAnswerShowsWhetherAPeerReadsRestores(boolean current) throws Exception {
         try (TcpTransport node = start();
                 RawPeer peer = accept()) {
-            String text = current ? new GroupIdentities(Map.of()).toText() : "groups witnesses 1=7";
+            String text = current ? "groups witnesses restores" : "groups witnesses 1=7";
             peer.send(new GreetingAnswer(3, 0, 0, text).encode());
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             assertThat(receiver.readRestores).isEqualTo(Map.of(N2, current));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MessageHandler;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.Frames;
 import java.io.IOException;
@@ -23,11 +24,11 @@ class PeerFramesTest {
     private static final NodeId FROM = NodeId.of(3);
     private static final NodeId TO = NodeId.of(5);
 
-    /** Returns one message of each type. */
+    /** Returns one base message of each type. */
     private static Collection<Message> oneOfEach() {
         SplittableRandom random = new SplittableRandom(11);
         Map<Class<?>, Message> byKind = new LinkedHashMap<>();
-        while (byKind.size() < Message.class.getPermittedSubclasses().length) {
+        while (byKind.size() < MessageHandler.class.getMethods().length) {
             Message message = Frames.randomMessage(random, FROM, TO);
             byKind.putIfAbsent(message.getClass(), message);
         }

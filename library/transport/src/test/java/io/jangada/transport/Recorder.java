@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -45,8 +46,9 @@ final class Recorder implements MessageReceiver {
     }
 
     @Override
-    public void peerReadsRestores(NodeId peer, boolean reads) {
-        readRestores.put(peer, reads);
+    public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+        readRestores.put(peer, features.contains(PeerFeature.RESTORES));
+        MessageReceiver.super.peerConnected(peer, incarnation, features);
     }
 
     @Override

@@ -1,26 +1,14 @@
 package io.jangada.node;
 
-import io.jangada.api.GroupId;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Storage;
-import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.MembershipCodec;
-import io.jangada.core.model.NodeId;
-import java.util.Map;
 
 /** Gives the fuzz tests access to the formats that only this package reads. */
 public final class NodeParsers {
     private NodeParsers() {}
-
-    public static Message hostHeartbeat(NodeId from, NodeId to) {
-        return new HostHeartbeat(1, 2, Map.of(GroupId.FIRST, new GroupRow(3, true, 4, from))).toMessage(from, to);
-    }
-
-    public static boolean isHostHeartbeat(Message message) {
-        return HostHeartbeat.of(message) != null;
-    }
 
     public static byte[] restorePiece() {
         return LoggedBackup.encode(new Backup.Piece("a", new byte[] {1, 2}));

@@ -2,6 +2,8 @@ package io.jangada.api.spi;
 
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import java.util.Set;
 
 /** Receives the messages of one group from a {@link Transport}, on the threads of the transport. Never blocks. */
 public interface MessageReceiver {
@@ -17,11 +19,20 @@ public interface MessageReceiver {
     void peerConnected(NodeId peer, long incarnation);
 
     /**
-     * Called instead of {@link #peerConnected(NodeId, long)} by transports that know the capabilities of the peer.
+     * Called instead of {@link #peerConnected(NodeId, long)} by a transport that knows the features of the peer. If all
+     * nodes run the same version, pass all {@link PeerFeature#values()}.
      *
-     * @param readsIdentity whether the peer can read a membership with an
-     *     {@linkplain io.jangada.core.model.Membership#identity() identity}. A group gets an identity only when all its
-     *     members can
+     * <p>Without this report, a group gets no identity, and the node assumes that its peers have all other features.
+     */
+    default void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+        peerReadsWitnesses(peer, features.contains(PeerFeature.WITNESSES));
+        peerConnected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
+    }
+
+    /**
+     * Reports a new connection and only one feature. Prefer {@link #peerConnected(NodeId, long, Set)}.
+     *
+     * @param readsIdentity whether the peer has {@link PeerFeature#GROUP_IDENTITY}
      */
     default void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
         peerConnected(peer, incarnation);
@@ -54,14 +65,8 @@ public interface MessageReceiver {
     default void notSent(Message message) {}
 
     /**
-     * Reports whether the version of a peer can read a membership with witnesses. Called before {@code peerConnected}.
-     * If a transport never calls this, the node assumes that all peers can.
+     * Reports only whether a peer has {@link PeerFeature#WITNESSES}, before the call of {@code peerConnected}. Prefer
+     * {@link #peerConnected(NodeId, long, Set)}.
      */
     default void peerReadsWitnesses(NodeId peer, boolean reads) {}
-
-    /**
-     * Reports whether the version of a peer can read the entries of a restore. If a transport never calls this, the
-     * node assumes that all peers can.
-     */
-    default void peerReadsRestores(NodeId peer, boolean reads) {}
 }

@@ -4,6 +4,9 @@ import io.jangada.core.model.NodeId;
 
 /**
  * A message from one node to another. Messages may be lost, delayed, duplicated and reordered without harm to safety.
+ *
+ * <p>A transport sees only the twenty base messages, which each have a method in {@link MessageHandler}. An
+ * {@link ExtensionMessage} is converted to one of them before it is sent.
  */
 public sealed interface Message
         permits PreVoteRequest,
@@ -25,13 +28,14 @@ public sealed interface Message
                 ChangeRequest,
                 ChangeResponse,
                 RepairRequest,
-                RepairResponse {
+                RepairResponse,
+                ExtensionMessage {
 
     NodeId from();
 
     NodeId to();
 
-    /** Returns the current term of the sender, except for {@link PreVoteRequest} and {@link PreVoteResponse}. */
+    /** Returns the current term of the sender, except for pre-votes and most extension messages. */
     long term();
 
     /** Calls the method of the handler for this type of message. */

@@ -1,8 +1,7 @@
 package io.jangada.core.message;
 
 /**
- * Handles each type of {@link Message}. No method has a default implementation, so a new type does not compile until
- * every handler has a method for it.
+ * Handles each of the twenty base messages. An {@link ExtensionMessage} arrives as the base message that carries it.
  */
 public interface MessageHandler {
 

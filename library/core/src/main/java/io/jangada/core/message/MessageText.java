@@ -4,6 +4,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipChange;
 import java.util.List;
+import java.util.Map;
 
 /** Describes a message on one line, for traces. The text can change between versions. */
 public final class MessageText {
@@ -31,15 +32,34 @@ public final class MessageText {
         return of(message, SIZES);
     }
 
-    /** Returns type, term and fields, with another description of the data of users. */
+    /**
+     * Returns type, term and fields, with another description of the data of users. A base message that carries an
+     * extension message is described as that extension message.
+     */
     public static String of(Message message, Payloads payloads) {
+        if (ExtensionCodec.decode(message) instanceof ExtensionMessage extension) {
+            return extension.getClass().getSimpleName() + fieldsOf(extension);
+        }
         Fields fields = new Fields(payloads);
         message.accept(fields);
         return message.getClass().getSimpleName() + " term " + message.term()
                 + (fields.words.isEmpty() ? "" : ", " + fields.words);
     }
 
-    /** A new message type does not compile until it has a text here. */
+    private static String fieldsOf(ExtensionMessage message) {
+        if (message instanceof RemovalReport m) {
+            return " term " + m.term() + ", not in membership " + m.membershipIndex() + ", from " + m.source();
+        } else if (message instanceof FoundingReport m) {
+            return " " + m.finding();
+        } else if (message instanceof HostHeartbeat m) {
+            Map<Long, GroupRow> table = m.table();
+            return " version " + m.version() + ", acknowledges " + m.acknowledged()
+                    + (table == null ? "" : ", groups " + table.size());
+        }
+        return "";
+    }
+
+    /** The fields of the base messages. */
     private static final class Fields implements MessageHandler {
         private final Payloads payloads;
         private String words = "";

@@ -9,9 +9,6 @@ import io.jangada.core.model.NodeId;
  */
 public record ReadIndexRequest(NodeId from, NodeId to, long term, long requestId) implements Message {
 
-    /** The request id with which a node with an empty log asks whether its group exists. No client request has it. */
-    public static final long FOUNDING_ID = -1;
-
     @Override
     public void accept(MessageHandler handler) {
         handler.onReadIndexRequest(this);

@@ -101,7 +101,7 @@ public final class Entry {
     public String toString() {
         return index + "@" + term
                 + switch (type) {
-                    case NO_OP -> " no-op";
+                    case NO_OP -> epochMillis().isPresent() ? " time" : " no-op";
                     case COMMAND -> " " + payload.length + " B";
                     case MEMBERSHIP -> " membership";
                     case RESTORE -> " restore";

@@ -69,11 +69,6 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
     public final void onSpace(Event.Space event) {}
 
     @Override
-    public final void onPeerVersion(Event.PeerVersion event) {
-        context.incarnations.versionReported(event);
-    }
-
-    @Override
     public final void onSnapshotTaken(Event.SnapshotTaken event) {
         context.snapshotTaken(event.snapshot(), event.largeBefore());
         LogCompaction.compact(context.log, context.writes, keptAfter());

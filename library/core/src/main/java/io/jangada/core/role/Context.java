@@ -247,6 +247,10 @@ final class Context {
         return others;
     }
 
+    ReportedFeatures features() {
+        return incarnations.features;
+    }
+
     boolean isOnlyVoter() {
         Membership current = membership();
         return current.voters().equals(List.of(self())) && !current.isJoint();

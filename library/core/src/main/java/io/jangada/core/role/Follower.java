@@ -263,7 +263,7 @@ final class Follower extends NonLeader {
     public void onChangeMembership(Event.ChangeMembership event) {
         if (leader.isNone()) {
             super.onChangeMembership(event);
-        } else if (context.incarnations.isTooEarly(event.change(), context.membership(), List.of(leader))) {
+        } else if (FirstWitness.isTooEarly(context, event.change(), List.of(leader))) {
             context.out().changeRefused(event.requestId(), ChangeRefusal.MEMBER_TOO_OLD);
         } else if (context.config.options().forwardProposals()) {
             context.out()

@@ -1,9 +1,10 @@
 package io.jangada.core.role;
 
+import io.jangada.core.message.FoundingQuery;
+import io.jangada.core.message.FoundingReport;
+import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
-import io.jangada.core.message.ReadIndexRequest;
-import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -35,17 +36,6 @@ import java.util.TreeMap;
  * The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation.
  */
 final class FoundingCheck {
-    private static final long REQUEST_ID = ReadIndexRequest.FOUNDING_ID;
-
-    /**
-     * The term of question and answer. A version without this check rejects a member's request of this term, which
-     * reads as {@link Answer#NO_GROUP}.
-     */
-    private static final long NO_TERM = 0;
-
-    /** The {@code readIndex} of an answer that rejects the node. */
-    private static final long REJECTION = 1;
-
     private static final long INTERVAL_NANOS = 1_000_000_000;
 
     /** An answer needs a connection from the peer, and a transport can pause for a second before it connects. */
@@ -71,13 +61,13 @@ final class FoundingCheck {
      */
     private final Set<NodeId> identified = new HashSet<>();
 
-    private long nextQuestionNanos;
+    private long nextQueryNanos;
     private long delayedUntilNanos;
 
     FoundingCheck(Context context) {
         this.context = context;
         this.startNanos = context.now();
-        this.nextQuestionNanos = startNanos;
+        this.nextQueryNanos = startNanos;
         this.delayedUntilNanos = startNanos;
     }
 
@@ -136,14 +126,14 @@ final class FoundingCheck {
         return false;
     }
 
-    /** Handles a question or an answer, or drops a request for a vote. Returns false for all other messages. */
+    /** Handles a query or a report, or drops a request for a vote. Returns false for all other messages. */
     boolean receive(Message message) {
-        if (message instanceof ReadIndexRequest question && question.requestId() == REQUEST_ID) {
-            answer(question.from());
+        if (message instanceof FoundingQuery) {
+            context.out().send(new FoundingReport(context.self(), message.from(), judge(message.from())));
             return true;
         }
-        if (message instanceof ReadIndexResponse answer && answer.requestId() == REQUEST_ID) {
-            record(answer.from(), decode(answer));
+        if (message instanceof FoundingReport report) {
+            record(report.from(), answerOf(report.finding()));
             return true;
         }
         return (message instanceof PreVoteRequest preVote && !maySupport(preVote.lastLogIndex()))
@@ -166,7 +156,7 @@ final class FoundingCheck {
             recordIdentity(report.peer(), report.knows());
         } else if (event instanceof Event.PeerConnected connected && isAsked(connected.peer())) {
             connectedAtNanos.putIfAbsent(connected.peer(), context.now());
-            nextQuestionNanos = context.now();
+            nextQueryNanos = context.now();
         }
     }
 
@@ -194,48 +184,41 @@ final class FoundingCheck {
 
     /** Asks the peers if that is due. */
     void endStep() {
-        if (applies() && context.now() - nextQuestionNanos >= 0) {
+        if (applies() && context.now() - nextQueryNanos >= 0) {
             for (NodeId peer : context.others()) {
-                context.out().send(new ReadIndexRequest(context.self(), peer, NO_TERM, REQUEST_ID));
+                context.out().send(new FoundingQuery(context.self(), peer));
             }
-            nextQuestionNanos =
+            nextQueryNanos =
                     context.now() + (waits() ? context.config.timing().electionTimeoutMinNanos() / 4 : INTERVAL_NANOS);
         }
     }
 
-    /** Returns the time of the next question, or {@code otherNanos} if that is earlier. */
+    /** Returns the time of the next query, or {@code otherNanos} if that is earlier. */
     long deadlineNanos(long otherNanos) {
-        return applies() && nextQuestionNanos - otherNanos < 0 ? nextQuestionNanos : otherNanos;
+        return applies() && nextQueryNanos - otherNanos < 0 ? nextQueryNanos : otherNanos;
     }
 
-    private void answer(NodeId node) {
-        Answer answer = judge(node);
-        long readIndex = answer == Answer.REJECTED ? REJECTION : 0;
-        context.out()
-                .send(new ReadIndexResponse(
-                        context.self(), node, NO_TERM, REQUEST_ID, answer != Answer.NO_GROUP, readIndex));
-    }
-
-    private static Answer decode(ReadIndexResponse answer) {
-        if (!answer.confirmed()) {
-            return Answer.NO_GROUP;
-        }
-        return answer.readIndex() == REJECTION ? Answer.REJECTED : Answer.GROUP_EXISTS;
+    private static Answer answerOf(Finding finding) {
+        return switch (finding) {
+            case NO_GROUP -> Answer.NO_GROUP;
+            case GROUP_EXISTS -> Answer.GROUP_EXISTS;
+            case REJECTED -> Answer.REJECTED;
+        };
     }
 
     /**
      * Uncommitted entries alone are no group: if this node fails, a majority with empty logs must still elect a leader.
      * But only an existing group can have changed its members.
      */
-    private Answer judge(NodeId node) {
+    private Finding judge(NodeId node) {
         MembershipAt latest = context.memberships.latest();
         Membership members = latest.membership();
         long commitIndex = context.log.commitIndex();
         boolean lacksNode = !members.isNone() && !members.isMember(node);
         if (context.incarnations.isWrong(members, node)
                 || (lacksNode && commitIndex > 0 && latest.index() <= commitIndex)) {
-            return Answer.REJECTED;
+            return Finding.REJECTED;
         }
-        return commitIndex > 0 || (lacksNode && latest.index() > 0) ? Answer.GROUP_EXISTS : Answer.NO_GROUP;
+        return commitIndex > 0 || (lacksNode && latest.index() > 0) ? Finding.GROUP_EXISTS : Finding.NO_GROUP;
     }
 }

@@ -89,7 +89,9 @@ final class LeadershipTransfer {
         if (isOpen()) {
             return TransferOutcome.BUSY;
         }
-        if (!wanted.isNone() && (!context.membership().isVoter(wanted) || priorityOf(wanted) == MemberInfo.WITNESS)) {
+        if (!wanted.isNone()
+                && (!context.membership().isVoter(wanted)
+                        || context.membership().infoOf(wanted).isWitness())) {
             return TransferOutcome.BAD_TARGET;
         }
         if (wanted.equals(context.self())) {

@@ -121,7 +121,7 @@ final class MembershipChanges {
 
     /** Returns why a valid change would make the group unavailable, or null. */
     private @Nullable ChangeRefusal risk(Membership next, MembershipChange change) {
-        if (context.incarnations.isTooEarly(change, context.membership(), context.others())) {
+        if (FirstWitness.isTooEarly(context, change, context.others())) {
             return ChangeRefusal.MEMBER_TOO_OLD;
         }
         for (MembershipStep step : change.steps()) {

@@ -2,15 +2,10 @@ package io.jangada.core.role;
 
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
-import io.jangada.core.model.MembershipChange;
-import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,61 +19,11 @@ import java.util.TreeMap;
  */
 final class PeerIncarnations {
     private final SortedMap<NodeId, Long> connected = new TreeMap<>();
-    /** The nodes whose software can read the identity of a group. */
-    private final Set<NodeId> readIdentities = new HashSet<>();
-
-    private final Map<NodeId, Boolean> readWitnesses = new HashMap<>();
-
-    void versionReported(Event.PeerVersion event) {
-        readWitnesses.put(event.peer(), event.readsWitnesses());
-    }
-
-    /** Returns whether a change adds the first witness, although one of these peers may be unable to read that. */
-    boolean isTooEarly(MembershipChange change, Membership current, List<NodeId> peers) {
-        boolean addsFirst = false;
-        for (MembershipStep step : change.steps()) {
-            addsFirst |= addsWitness(step);
-        }
-        for (MemberInfo info : current.info().values()) {
-            addsFirst &= !info.isWitness();
-        }
-        for (NodeId peer : peers) {
-            // A group gets its identity only when all members can read it, and those versions also read witnesses.
-            boolean withoutConnection = readWitnesses.isEmpty() || current.identity() != 0 || removes(change, peer);
-            if (!readWitnesses.getOrDefault(peer, withoutConnection)) {
-                return addsFirst;
-            }
-        }
-        return false;
-    }
-
-    private static boolean removes(MembershipChange change, NodeId node) {
-        for (MembershipStep step : change.steps()) {
-            if (step.equals(new MembershipStep.Remove(node))
-                    || (step instanceof MembershipStep.Replace replace
-                            && replace.leaving().equals(node))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean addsWitness(MembershipStep step) {
-        return (step instanceof MembershipStep.AddVoter voter && voter.info().isWitness())
-                || (step instanceof MembershipStep.AddLearner learner
-                        && learner.info().isWitness())
-                || (step instanceof MembershipStep.Replace replace
-                        && replace.info().isWitness());
-    }
+    final ReportedFeatures features = new ReportedFeatures();
 
     /** Records a connection. Returns whether the node has another incarnation than before. */
     boolean connected(Event.PeerConnected event) {
         long incarnation = event.incarnation();
-        if (event.readsIdentity()) {
-            readIdentities.add(event.peer());
-        } else {
-            readIdentities.remove(event.peer());
-        }
         Long before = incarnation == 0 ? null : connected.put(event.peer(), incarnation);
         return before != null && before != incarnation;
     }
@@ -94,7 +39,7 @@ final class PeerIncarnations {
      */
     boolean isInGroup(Membership membership, NodeId node) {
         long known = membership.infoOf(node).incarnation();
-        boolean identified = membership.identity() != 0 && readIdentities.contains(node);
+        boolean identified = membership.identity() != 0 && features.has(node, PeerFeature.GROUP_IDENTITY);
         return membership.isMember(node)
                 && !isWrong(membership, node)
                 && (identified || (known != 0 && connected.containsKey(node)));
@@ -119,9 +64,9 @@ final class PeerIncarnations {
                 info.put(node, known.withIncarnation(incarnation));
             }
         }
-        Set<NodeId> others = new HashSet<>(membership.members());
-        others.remove(self);
-        boolean canSetIdentity = membership.identity() == 0 && readIdentities.containsAll(others);
+        boolean canSetIdentity = membership.identity() == 0
+                && membership.members().stream()
+                        .allMatch(node -> node.equals(self) || features.has(node, PeerFeature.GROUP_IDENTITY));
         long identity = canSetIdentity && ownIncarnation != 0 ? identityOf(info) : membership.identity();
         return new Membership(
                 membership.voters(),

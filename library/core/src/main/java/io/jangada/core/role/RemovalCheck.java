@@ -1,11 +1,10 @@
 package io.jangada.core.role;
 
 import io.jangada.core.message.AppendRequest;
-import io.jangada.core.message.ChangeResponse;
-import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.Message;
-import io.jangada.core.message.ReadIndexRequest;
-import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.message.RemovalQuery;
+import io.jangada.core.message.RemovalReport;
+import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 
@@ -23,19 +22,14 @@ import io.jangada.core.model.NodeId;
  *       send nothing to former members, so a node without a leader asks for this once per second.
  * </ol>
  *
- * Question and answer change no term, vote or entry.
+ * {@link RemovalQuery} and {@link RemovalReport} change no term, vote or entry.
  */
 final class RemovalCheck {
-    /** The request id of question and answer. No client request has it. */
-    private static final long REQUEST_ID = 0;
-
-    /** The term of a question. A version without this check ignores or rejects a request of this term. */
-    private static final long NO_TERM = 0;
-
     private static final long INTERVAL_NANOS = 1_000_000_000;
 
     private final Context context;
     private final Transitions transitions;
+    private final TermGate gate;
 
     /** The term of the latest append from a leader. */
     private long appendTerm;
@@ -48,11 +42,12 @@ final class RemovalCheck {
 
     private boolean confirmed;
     private boolean asking;
-    private long nextQuestionNanos;
+    private long nextQueryNanos;
 
-    RemovalCheck(Context context, Transitions transitions) {
+    RemovalCheck(Context context, Transitions transitions, TermGate gate) {
         this.context = context;
         this.transitions = transitions;
+        this.gate = gate;
     }
 
     boolean isRemoved() {
@@ -68,27 +63,26 @@ final class RemovalCheck {
         return seenIndex == context.memberships.latest().index() && highestLeaderCommit <= context.log.commitIndex();
     }
 
-    /** Handles a question or an answer. Returns false for all other messages. */
+    /** Handles a query or a report. Returns false for all other messages. */
     boolean receive(Message message) {
-        if (message instanceof ReadIndexRequest question && question.requestId() == REQUEST_ID) {
-            answer(question.from());
+        if (message instanceof RemovalQuery) {
+            answer(message.from());
             return true;
         }
-        if (message instanceof ChangeResponse answer && answer.requestId() == REQUEST_ID) {
-            confirmed |= asking && isInSameGroup(answer.from()) && isAfterAddition(answer);
+        if (message instanceof RemovalReport report) {
+            confirmed |= asking && isInSameGroup(report.from()) && isAfterAddition(report);
             return true;
         }
         return false;
     }
 
-    /** Records a message after the role has handled it. */
+    /** Records a message of the current term after the role has handled it. */
     void observe(Message message) {
         if (message instanceof AppendRequest append
-                && append.term() == context.term()
                 && append.from().equals(transitions.role().leader())) {
             highestLeaderCommit = Math.max(highestLeaderCommit, append.leaderCommit());
-            if (appendTerm != append.term()) {
-                appendTerm = append.term();
+            if (appendTerm != context.term()) {
+                appendTerm = context.term();
                 firstLeaderCommit = append.leaderCommit();
             }
         }
@@ -105,18 +99,18 @@ final class RemovalCheck {
             }
         } else if (isRemoved() || !hasPeerInSameGroup()) {
             asking = false;
-        } else if (!asking || context.now() - nextQuestionNanos >= 0) {
+        } else if (!asking || context.now() - nextQueryNanos >= 0) {
             if (asking) {
                 ask();
             }
             asking = true;
-            nextQuestionNanos = context.now() + INTERVAL_NANOS;
+            nextQueryNanos = context.now() + INTERVAL_NANOS;
         }
     }
 
-    /** Returns the time of the next question, or {@code otherNanos} if that is earlier. */
+    /** Returns the time of the next query, or {@code otherNanos} if that is earlier. */
     long deadlineNanos(long otherNanos) {
-        return asking && nextQuestionNanos - otherNanos < 0 ? nextQuestionNanos : otherNanos;
+        return asking && nextQueryNanos - otherNanos < 0 ? nextQueryNanos : otherNanos;
     }
 
     /** Returns whether the latest membership is committed and lacks this node. */
@@ -151,44 +145,39 @@ final class RemovalCheck {
     private void ask() {
         for (NodeId member : context.others()) {
             if (isInSameGroup(member)) {
-                context.out().send(new ReadIndexRequest(context.self(), member, NO_TERM, REQUEST_ID));
+                context.out().send(new RemovalQuery(context.self(), member));
             }
         }
     }
 
-    /** A leader also reports whether its log shows that the node was a member. */
     private void answer(NodeId node) {
         if (isCommittedWithout(node)) {
-            boolean leads = transitions.role() instanceof Leader;
-            ChangeRefusal reason =
-                    lastCommittedWith(node) >= 0 ? ChangeRefusal.NOT_A_MEMBER : ChangeRefusal.NOTHING_TO_CHANGE;
-            context.sendAfterTerm(new ChangeResponse(
-                    context.self(),
-                    node,
-                    context.term(),
-                    REQUEST_ID,
-                    leads ? ForwardOutcome.REFUSED : ForwardOutcome.NOT_LEADER,
-                    leads ? reason : null,
-                    context.memberships.latest().index()));
+            Source source = Source.NON_LEADER;
+            if (transitions.role() instanceof Leader) {
+                source = lastCommittedWith(node) >= 0 ? Source.LEADER_OF_FORMER_MEMBER : Source.LEADER;
+            }
+            long index = context.memberships.latest().index();
+            context.sendAfterTerm(new RemovalReport(context.self(), node, context.term(), index, source));
         }
     }
 
-    private boolean isAfterAddition(ChangeResponse answer) {
+    private boolean isAfterAddition(RemovalReport report) {
         MembershipAt own = context.memberships.latest();
         if (!own.membership().isMember(context.self())) {
             own = context.memberships.at(own.index() - 1);
         }
-        boolean fromLeader = answer.outcome() == ForwardOutcome.REFUSED && answer.term() >= context.term();
+        boolean fromLeader = report.source() != Source.NON_LEADER && !gate.isOutdated(report);
         // A node that has lost its snapshot has its settings at index 0, or its latest membership at the index of an
         // older snapshot. Neither index dates the addition.
         if (own.index() > 0 && !context.damage.lacksAcknowledged() && hasThisFolder(own)) {
             // A later leader may have replaced the entries of this node, so its memberships can have lower indexes.
-            return answer.index() > own.index()
-                    || (fromLeader && answer.term() > context.log.last().term());
+            return report.membershipIndex() > own.index()
+                    || (fromLeader && report.term() > context.log.last().term());
         }
         // This node may still lack the entry that adds it. Only a current leader certainly has that entry.
         // If the entry was lost with its leader, the node waits for the next attempt. Index 0 is from its settings.
-        return fromLeader && (answer.refusal() == ChangeRefusal.NOT_A_MEMBER || lastCommittedWith(context.self()) > 0);
+        return fromLeader
+                && (report.source() == Source.LEADER_OF_FORMER_MEMBER || lastCommittedWith(context.self()) > 0);
     }
 
     private long lastCommittedWith(NodeId node) {

@@ -10,6 +10,7 @@ import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SnapshotMeta;
@@ -33,7 +34,7 @@ public final class Roles {
         this.founding = new FoundingCheck(context);
         this.transitions = new Transitions(context, founding);
         this.gate = new TermGate(context, transitions);
-        this.removal = new RemovalCheck(context, transitions);
+        this.removal = new RemovalCheck(context, transitions, gate);
         this.lastApplicable = context.log.commitIndex();
     }
 
@@ -47,6 +48,7 @@ public final class Roles {
         } else if (event instanceof Event.Space space) {
             context.disk.space().update(space);
         }
+        context.features().observe(event);
         founding.observe(event);
         event.accept(transitions.role());
         endStep(effects);
@@ -60,8 +62,7 @@ public final class Roles {
         // Both checks also answer nodes that the gate rejects.
         boolean handled =
                 SenderFilter.isForThisNode(context, message) && (removal.receive(message) || founding.receive(message));
-        if (!handled) {
-            gate.receive(message);
+        if (!handled && gate.receive(message)) {
             removal.observe(message);
         }
         endStep(effects);
@@ -102,6 +103,13 @@ public final class Roles {
     /** See {@link FoundingCheck}. */
     public NodeId rejectedBy() {
         return founding.rejectedBy();
+    }
+
+    /** Returns the other members that are known to lack a feature. */
+    public List<NodeId> membersWithout(PeerFeature feature) {
+        return context.others().stream()
+                .filter(member -> context.features().lacks(member, feature))
+                .toList();
     }
 
     /** See {@link RemovalCheck}. */

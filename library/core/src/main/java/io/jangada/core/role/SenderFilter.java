@@ -7,6 +7,7 @@ import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.ReadIndexResponse;
@@ -43,8 +44,9 @@ final class SenderFilter {
                 && message.term() >= 0;
     }
 
-    boolean accepts(Message message) {
-        if (!isForThisNode(context, message)) {
+    /** @param raisesTerm whether the message has a higher term than this node */
+    boolean accepts(Message message, boolean raisesTerm) {
+        if (!isForThisNode(context, message) || message instanceof HostHeartbeat) {
             return false;
         }
         Membership membership = context.membership();
@@ -54,10 +56,10 @@ final class SenderFilter {
         if (context.incarnations.isWrong(membership, message.from())) {
             return false;
         }
-        return membership.isNone() || membership.isMember(message.from()) || acceptsFromNonMember(message);
+        return membership.isNone() || membership.isMember(message.from()) || acceptsFromNonMember(message, raisesTerm);
     }
 
-    private boolean acceptsFromNonMember(Message message) {
+    private boolean acceptsFromNonMember(Message message, boolean raisesTerm) {
         if (message instanceof VoteRequest request) {
             return new LogPosition(request.lastLogIndex(), request.lastLogTerm()).isAfter(context.log.last());
         } else if (message instanceof PreVoteRequest request) {
@@ -66,7 +68,7 @@ final class SenderFilter {
         // A removed node still answers the leader until it knows that it is removed. If it was the leader itself, it
         // also transfers its leadership. But it must not raise the term.
         if (isResponse(message) || message instanceof TimeoutNow) {
-            return message.term() <= context.term();
+            return !raisesTerm;
         }
         return isFromLeader(message);
     }

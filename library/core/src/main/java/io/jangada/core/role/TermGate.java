@@ -9,7 +9,8 @@ import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.NodeId;
 
 /**
- * Compares the term of each message with the current term of this node (§5.1). No other class does that.
+ * Compares the term of each message with the current term of this node (§5.1). No other class adopts a term from a
+ * message or rejects a message as outdated.
  *
  * <ul>
  *   <li>Higher term: the node adopts it and follows. Exception: while a leader is live, vote requests are ignored, so
@@ -20,7 +21,8 @@ import io.jangada.core.model.NodeId;
  *   <li>Pre-votes are about a future term, and repairs are valid in any term, so the roles receive both unchecked.
  * </ul>
  *
- * {@link SenderFilter} decides before that whether the sender is accepted.
+ * {@link SenderFilter} decides before that whether the sender is accepted. Extension messages change no term, so they
+ * go to {@link RemovalCheck} and {@link FoundingCheck} instead.
  */
 final class TermGate {
     private final Context context;
@@ -39,21 +41,29 @@ final class TermGate {
         return ignored;
     }
 
-    void receive(Message message) {
-        if (!filter.accepts(message)) {
+    /** Returns whether a message has a lower term than this node. */
+    boolean isOutdated(Message message) {
+        return message.term() < context.term();
+    }
+
+    /** Handles a message. Returns whether the role has received it as a message of the current term. */
+    boolean receive(Message message) {
+        if (!filter.accepts(message, message.term() > context.term())) {
             ignored++;
-            return;
+            return false;
         }
         if (message instanceof PreVoteResponse response && response.currentTerm() > context.term()) {
             transitions.toFollowerInTerm(response.currentTerm(), NodeId.NONE);
         } else if (isValidInAnyTerm(message)) {
             message.accept(transitions.role());
-        } else if (message.term() < context.term()) {
+        } else if (isOutdated(message)) {
             Rejections.reject(context, message);
         } else if (message.term() == context.term() || !mustIgnore(message)) {
             follow(message);
             message.accept(transitions.role());
+            return true;
         }
+        return false;
     }
 
     private static boolean isValidInAnyTerm(Message message) {

@@ -7,9 +7,11 @@ import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
 import java.util.List;
+import java.util.Set;
 
 /** An event on this node, caused by its clock, disk, clients or connections. */
 public sealed interface Event {
@@ -303,7 +305,19 @@ public sealed interface Event {
         }
     }
 
-    /** Reports whether a peer can read a membership with witnesses. */
+    /** Reports all features of a peer. It precedes the {@link PeerConnected} of the same connection. */
+    record PeerFeatures(NodeId peer, Set<PeerFeature> features) implements Event {
+        public PeerFeatures {
+            features = Set.copyOf(features);
+        }
+
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onPeerFeatures(this);
+        }
+    }
+
+    /** Reports only whether a peer has {@link PeerFeature#WITNESSES}. {@link PeerFeatures} reports all features. */
     record PeerVersion(NodeId peer, boolean readsWitnesses) implements Event {
         @Override
         public void accept(EventHandler handler) {

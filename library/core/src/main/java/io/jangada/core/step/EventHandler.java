@@ -43,6 +43,8 @@ public interface EventHandler {
 
     default void onReconfigure(Event.Reconfigure event) {}
 
+    default void onPeerFeatures(Event.PeerFeatures event) {}
+
     default void onPeerVersion(Event.PeerVersion event) {}
 
     default void onPeerRefused(Event.PeerRefused event) {}

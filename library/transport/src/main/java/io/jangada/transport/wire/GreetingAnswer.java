@@ -13,7 +13,7 @@ import java.util.Arrays;
  *     know
  * @param incarnation the incarnation of the responder, or 0. A refusal has one only if it {@linkplain #isRefusalOfGroup
  *     comes from an existing group}
- * @param text the explanation of a refusal, truncated to {@link #MAX_TEXT_BYTES}; otherwise {@link GroupIdentities}
+ * @param text the explanation of a refusal, truncated to {@link #MAX_TEXT_BYTES}; otherwise the {@link #announcement}
  */
 public record GreetingAnswer(int version, int code, long incarnation, String text) {
 
@@ -32,13 +32,13 @@ public record GreetingAnswer(int version, int code, long incarnation, String tex
     private static final int INCARNATION_AT = 8;
     private static final int TEXT_AT = 16;
 
-    /** Returns the answer of a version that does not know group identities. */
+    /** Returns an accepting answer without features, as commit cb6540c sends it. */
     public static GreetingAnswer accepted(long incarnation) {
         return new GreetingAnswer(Protocol.VERSION, ACCEPTED, incarnation, "");
     }
 
-    public static GreetingAnswer accepted(long incarnation, GroupIdentities groups) {
-        return new GreetingAnswer(Protocol.VERSION, ACCEPTED, incarnation, groups.toText());
+    public static GreetingAnswer accepted(long incarnation, Announcement announcement) {
+        return new GreetingAnswer(Protocol.VERSION, ACCEPTED, incarnation, announcement.toText());
     }
 
     public static GreetingAnswer refused(RefusalReason reason, String text) {
@@ -57,6 +57,11 @@ public record GreetingAnswer(int version, int code, long incarnation, String tex
 
     public boolean isAccepted() {
         return code == ACCEPTED;
+    }
+
+    /** Returns the features and groups in an accepting answer. */
+    public Announcement announcement() {
+        return Announcement.ofText(text);
     }
 
     /** Returns the encoded answer. */

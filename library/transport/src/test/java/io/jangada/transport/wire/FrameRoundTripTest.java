@@ -11,6 +11,7 @@ import io.jangada.core.message.ChangeResponse;
 import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MessageHandler;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
@@ -49,7 +50,7 @@ class FrameRoundTripTest {
             assertThat(frame).isEqualTo(new Frame(group.value(), message));
             types.add(message.getClass());
         }
-        assertThat(types).hasSize(Message.class.getPermittedSubclasses().length);
+        assertThat(types).hasSize(MessageHandler.class.getMethods().length);
     }
 
     @Test

@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Messages of all types. Their fields have different values, so that a swap or a loss of one is visible. */
+/** Base messages of all types. Their fields have different values, so that a swap or a loss of one is visible. */
 final class SampleMessages {
     /** A membership that uses every field. */
     static final Membership MEMBERSHIP = new Membership(

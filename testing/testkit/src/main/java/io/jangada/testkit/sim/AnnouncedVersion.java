@@ -4,6 +4,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ChangeResponse;
+import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.SnapshotRequest;
@@ -15,6 +16,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import java.util.List;
 import java.util.Set;
 
@@ -65,15 +67,20 @@ enum AnnouncedVersion {
 
     /** Reports a new connection to a peer of this version, as the production transport does. */
     void greet(MessageReceiver receiver, NodeId peer, long incarnation) {
-        receiver.peerReadsWitnesses(peer, this != FIRST_RELEASE);
-        receiver.peerReadsRestores(peer, this == CURRENT);
-        receiver.peerConnected(peer, incarnation, this != FIRST_RELEASE);
+        Set<PeerFeature> features =
+                switch (this) {
+                    case FIRST_RELEASE -> Set.of();
+                    case SECOND_RELEASE -> Set.of(PeerFeature.GROUP_IDENTITY, PeerFeature.WITNESSES);
+                    case CURRENT -> Set.of(PeerFeature.values());
+                };
+        receiver.peerConnected(peer, incarnation, features);
     }
 
     /** Returns whether this version can decode the message. */
     boolean reads(Message message) {
         if (this == CURRENT) {
-            return true;
+            // The transports of users know only the base messages, in every version.
+            return !(message instanceof ExtensionMessage);
         } else if (message instanceof AppendRequest append) {
             return reads(append.entries());
         } else if (message instanceof RepairResponse repair) {

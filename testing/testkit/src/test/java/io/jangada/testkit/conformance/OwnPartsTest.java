@@ -3,6 +3,7 @@ package io.jangada.testkit.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.spi.Transport;
+import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.disk.RealDisk;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -68,9 +70,11 @@ final class OwnPartsTest {
     }
 
     @Test
-    void thereIsASampleOfEachMessage() {
+    void thereIsASampleOfEachBaseMessage() {
         assertThat(SampleMessages.ofEachType(NodeId.of(1), NodeId.of(2), 11))
                 .<Class<?>>map(Object::getClass)
-                .contains(Message.class.getPermittedSubclasses());
+                .containsAll(Stream.of(Message.class.getPermittedSubclasses())
+                        .filter(type -> type != ExtensionMessage.class)
+                        .toList());
     }
 }

@@ -3,21 +3,19 @@ package io.jangada.testkit.sim;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
-import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SharedTransport;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Injects a bug into the heartbeats of a host. {@code docs/internals/formats/wire.md} describes their bytes. */
+/** Injects a bug into the heartbeats of a host. */
 final class FaultyHostTransport implements Transport {
-    private static final int ACKNOWLEDGED_OFFSET = 9;
-
     private final Transport real;
     private final PlantedBug bug;
     /** For each other host, the action that delivers its latest heartbeat again. */
@@ -40,7 +38,7 @@ final class FaultyHostTransport implements Transport {
         }
         AlteringTransport.Change observer = heartbeat -> {
             repetitions.put(heartbeat.from(), () -> receiver.receive(heartbeat));
-            if (bytesOf(heartbeat).get() == 1) {
+            if (decode(heartbeat).table() != null) {
                 unanswered.add(heartbeat.from());
             }
             return heartbeat;
@@ -61,12 +59,12 @@ final class FaultyHostTransport implements Transport {
 
     private boolean isForMemberOrAnswer(Message heartbeat) {
         return unanswered.remove(heartbeat.to())
-                || bytesOf(heartbeat).getLong(ACKNOWLEDGED_OFFSET) == 0
+                || decode(heartbeat).acknowledged() == 0
                 || members.isMember(heartbeat.to());
     }
 
-    private static ByteBuffer bytesOf(Message heartbeat) {
-        return ByteBuffer.wrap(((ForwardRequest) heartbeat).command());
+    private static HostHeartbeat decode(Message heartbeat) {
+        return (HostHeartbeat) ExtensionCodec.decode(heartbeat);
     }
 
     @Override

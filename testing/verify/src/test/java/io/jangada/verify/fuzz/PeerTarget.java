@@ -12,15 +12,23 @@ import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ChangeResponse;
 import io.jangada.core.message.CommitNotice;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.ForwardOutcome;
+import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
+import io.jangada.core.message.FoundingQuery;
+import io.jangada.core.message.FoundingReport;
+import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.message.RemovalQuery;
+import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.SnapshotOutcome;
@@ -40,10 +48,10 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.NodeParsers;
 import io.jangada.transport.AddressReader;
 import io.jangada.transport.PeerFrames;
+import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.FrameLayout;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
-import io.jangada.transport.wire.GroupIdentities;
 import io.jangada.transport.wire.MalformedFrameException;
 import io.jangada.verify.fuzz.Pieces.Piece;
 import java.io.IOException;
@@ -70,7 +78,7 @@ final class PeerTarget implements FuzzTarget {
         }
         Greeting greeting = new Greeting(0, new ClusterId(7), ONE, TWO, 5, "[::1]:2380");
         inputs.add(Pieces.join(Pieces.piece(GREETING, greeting.encode())));
-        GreetingAnswer answer = GreetingAnswer.accepted(5, new GroupIdentities(Map.of(GroupId.FIRST, 9L)));
+        GreetingAnswer answer = GreetingAnswer.accepted(5, Announcement.ofThisVersion(Map.of(GroupId.FIRST, 9L)));
         inputs.add(Pieces.join(Pieces.piece(ANSWER, answer.encode())));
         return inputs;
     }
@@ -94,7 +102,12 @@ final class PeerTarget implements FuzzTarget {
                 new HeartbeatResponse(ONE, TWO, 3, 1, 4),
                 new ReadIndexRequest(ONE, TWO, 3, 1),
                 new ReadIndexResponse(ONE, TWO, 3, 1, true, 4),
-                NodeParsers.hostHeartbeat(ONE, TWO),
+                new ForwardRequest(ONE, TWO, 3, 1, new byte[3]),
+                new HostHeartbeat(ONE, TWO, 1, 2, Map.of(1L, new GroupRow(3, true, 4, ONE))),
+                new RemovalQuery(ONE, TWO),
+                new RemovalReport(ONE, TWO, 3, 4, RemovalReport.Source.LEADER),
+                new FoundingQuery(ONE, TWO),
+                new FoundingReport(ONE, TWO, FoundingReport.Finding.REJECTED),
                 new ForwardResponse(ONE, TWO, 3, 1, ForwardOutcome.ofCode(0), 4, 2),
                 new CommitNotice(ONE, TWO, 3, 4),
                 new TimeoutNow(ONE, TWO, 3),
@@ -127,7 +140,10 @@ final class PeerTarget implements FuzzTarget {
             piece.content().putInt(0, piece.length() - FrameLayout.LENGTH_BYTES);
         }
         Message message = PeerFrames.decode(ONE, TWO, Pieces.withChecksum(piece.bytes()));
-        NodeParsers.isHostHeartbeat(message);
+        Message decoded = ExtensionCodec.decode(message);
+        if (!ExtensionCodec.decode(ExtensionCodec.encode(decoded)).equals(decoded)) {
+            throw new AssertionError("Encoding and decoding changes " + decoded);
+        }
         if (message instanceof AppendRequest append) {
             append.entries().forEach(entry -> NodeParsers.readPayload(entry, emptyLog));
         } else if (message instanceof RepairResponse repair) {
@@ -151,8 +167,7 @@ final class PeerTarget implements FuzzTarget {
     private static void readAnswer(Piece piece) throws MalformedFrameException {
         ByteBuffer start = ByteBuffer.wrap(Arrays.copyOf(piece.bytes(), GreetingAnswer.MIN_BYTES));
         byte[] whole = Arrays.copyOf(piece.bytes(), GreetingAnswer.sizeOf(start));
-        GroupIdentities.ofText(GreetingAnswer.decode(ByteBuffer.wrap(Pieces.withChecksum(whole)))
-                .text());
+        GreetingAnswer.decode(ByteBuffer.wrap(Pieces.withChecksum(whole))).announcement();
     }
 
     @Override

@@ -1,0 +1,160 @@
+package io.jangada.core.message;
+
+import io.jangada.core.message.FoundingReport.Finding;
+import io.jangada.core.message.RemovalReport.Source;
+import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Converts each {@link ExtensionMessage} to the base message that carries it, and back. The values here are part of the
+ * wire format ({@code docs/internals/formats/wire.md}). Stateless and thread-safe.
+ */
+public final class ExtensionCodec {
+    /** No leader has this term, so no real request has it, and a node without the extension rejects or drops it. */
+    private static final long NO_TERM = 0;
+
+    private static final long REMOVAL_ID = 0;
+    private static final long FOUNDING_ID = -1;
+    private static final long HEARTBEAT_ID = 0;
+
+    /** The {@code readIndex} that stands for {@link Finding#REJECTED}. */
+    private static final long REJECTION = 1;
+
+    private static final int HEARTBEAT_HEADER_BYTES = 17;
+    private static final int ROW_BYTES = 33;
+
+    private ExtensionCodec() {}
+
+    /** Returns the base message that carries an extension message. Returns a base message unchanged. */
+    public static Message encode(Message message) {
+        if (message instanceof RemovalQuery query) {
+            return new ReadIndexRequest(query.from(), query.to(), NO_TERM, REMOVAL_ID);
+        } else if (message instanceof RemovalReport report) {
+            return encodeRemoval(report);
+        } else if (message instanceof FoundingQuery query) {
+            return new ReadIndexRequest(query.from(), query.to(), NO_TERM, FOUNDING_ID);
+        } else if (message instanceof FoundingReport report) {
+            boolean exists = report.finding() != Finding.NO_GROUP;
+            long readIndex = report.finding() == Finding.REJECTED ? REJECTION : 0;
+            return new ReadIndexResponse(report.from(), report.to(), NO_TERM, FOUNDING_ID, exists, readIndex);
+        } else if (message instanceof HostHeartbeat heartbeat) {
+            return new ForwardRequest(heartbeat.from(), heartbeat.to(), NO_TERM, HEARTBEAT_ID, bytesOf(heartbeat));
+        }
+        return message;
+    }
+
+    /** Returns the extension message that a base message carries, or the argument if there is no valid one. */
+    public static Message decode(Message message) {
+        if (message instanceof ReadIndexRequest request && request.term() == NO_TERM) {
+            if (request.requestId() == REMOVAL_ID) {
+                return new RemovalQuery(request.from(), request.to());
+            } else if (request.requestId() == FOUNDING_ID) {
+                return new FoundingQuery(request.from(), request.to());
+            }
+        } else if (message instanceof ChangeResponse response && response.requestId() == REMOVAL_ID) {
+            return decodeRemoval(response);
+        } else if (message instanceof ReadIndexResponse response && response.requestId() == FOUNDING_ID) {
+            return new FoundingReport(response.from(), response.to(), findingOf(response));
+        } else if (message instanceof ForwardRequest request && isHeartbeat(request)) {
+            return decodeHeartbeat(request);
+        }
+        return message;
+    }
+
+    private static ChangeResponse encodeRemoval(RemovalReport report) {
+        ChangeRefusal refusal =
+                switch (report.source()) {
+                    case NON_LEADER -> null;
+                    case LEADER -> ChangeRefusal.NOTHING_TO_CHANGE;
+                    case LEADER_OF_FORMER_MEMBER -> ChangeRefusal.NOT_A_MEMBER;
+                };
+        ForwardOutcome outcome = refusal == null ? ForwardOutcome.NOT_LEADER : ForwardOutcome.REFUSED;
+        return new ChangeResponse(
+                report.from(), report.to(), report.term(), REMOVAL_ID, outcome, refusal, report.membershipIndex());
+    }
+
+    private static RemovalReport decodeRemoval(ChangeResponse response) {
+        Source source = Source.NON_LEADER;
+        if (response.outcome() == ForwardOutcome.REFUSED) {
+            source = response.refusal() == ChangeRefusal.NOT_A_MEMBER ? Source.LEADER_OF_FORMER_MEMBER : Source.LEADER;
+        }
+        return new RemovalReport(response.from(), response.to(), response.term(), response.index(), source);
+    }
+
+    /** A released node treats the query as a read and rejects it with its own term, which decodes as "no group". */
+    private static Finding findingOf(ReadIndexResponse response) {
+        if (!response.confirmed()) {
+            return Finding.NO_GROUP;
+        }
+        return response.readIndex() == REJECTION ? Finding.REJECTED : Finding.GROUP_EXISTS;
+    }
+
+    private static byte[] bytesOf(HostHeartbeat heartbeat) {
+        Map<Long, GroupRow> table = heartbeat.table();
+        Cursor out = new Cursor(new byte[HEARTBEAT_HEADER_BYTES + (table == null ? 0 : table.size() * ROW_BYTES)]);
+        out.put(table != null).put(heartbeat.version()).put(heartbeat.acknowledged());
+        if (table != null) {
+            table.forEach((group, row) -> out.put(group)
+                    .put(row.identity())
+                    .put(row.committed())
+                    .put(row.term())
+                    .put(row.leader().value()));
+        }
+        return out.bytes;
+    }
+
+    private static boolean isHeartbeat(ForwardRequest request) {
+        byte[] bytes = request.command();
+        return request.term() == NO_TERM
+                && request.requestId() == HEARTBEAT_ID
+                && bytes.length % ROW_BYTES == HEARTBEAT_HEADER_BYTES
+                && (bytes[0] == 0 || bytes[0] == 1);
+    }
+
+    private static HostHeartbeat decodeHeartbeat(ForwardRequest request) {
+        Cursor in = new Cursor(request.command());
+        Map<Long, GroupRow> table = in.flag() ? new HashMap<>() : null;
+        long version = in.number();
+        long acknowledged = in.number();
+        while (table != null && in.at < in.bytes.length) {
+            table.put(in.number(), new GroupRow(in.number(), in.flag(), in.number(), new NodeId(in.number())));
+        }
+        return new HostHeartbeat(request.from(), request.to(), version, acknowledged, table);
+    }
+
+    /** A position in a big-endian array. The core does not use {@code java.nio}. */
+    private static final class Cursor {
+        private final byte[] bytes;
+        private int at;
+
+        Cursor(byte[] bytes) {
+            this.bytes = bytes;
+        }
+
+        Cursor put(boolean flag) {
+            bytes[at++] = (byte) (flag ? 1 : 0);
+            return this;
+        }
+
+        Cursor put(long number) {
+            for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+                bytes[at++] = (byte) (number >>> shift);
+            }
+            return this;
+        }
+
+        boolean flag() {
+            return bytes[at++] != 0;
+        }
+
+        long number() {
+            long number = 0;
+            for (int i = 0; i < Long.BYTES; i++) {
+                number = number << Byte.SIZE | (bytes[at++] & 0xff);
+            }
+            return number;
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.jangada.core.model;
+
+/**
+ * A format that not every version of the library can read. A transport reports the features of a peer with each
+ * connection, and a group starts to use a format only when its members can read it.
+ *
+ * <p>To add one: append a constant, give it a word in the transport's {@code Announcement}, and ask
+ * {@code ReportedFeatures} before the first use of the format.
+ */
+public enum PeerFeature {
+    /** Memberships with an {@linkplain Membership#identity() identity}. */
+    GROUP_IDENTITY,
+    /** Memberships with a {@linkplain MemberInfo#isWitness() witness}. */
+    WITNESSES,
+    /** Entries of the type {@link EntryType#RESTORE}. */
+    RESTORES
+}

@@ -1,0 +1,34 @@
+package io.jangada.transport.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.model.PeerFeature;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The texts here are part of the wire format. */
+class AnnouncementTest {
+    private static final Map<GroupId, Long> GROUPS = Map.of(GroupId.FIRST, 0x7fL, new GroupId(26), -1L);
+
+    @Test
+    void thisVersionAnnouncesAllFeatures() {
+        String text = "groups witnesses restores 1=7f 1a=ffffffffffffffff";
+        assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
+        assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
+    }
+
+    @Test
+    void theReleasedVersionsAnnounceFewerFeatures() {
+        assertThat(Announcement.ofText("")).isEqualTo(Announcement.NONE);
+        assertThat(Announcement.ofText("groups witnesses 1=7f 1a=ffffffffffffffff"))
+                .isEqualTo(new Announcement(Set.of(PeerFeature.GROUP_IDENTITY, PeerFeature.WITNESSES), GROUPS));
+    }
+
+    @Test
+    void theWordsOfLaterVersionsAreIgnored() {
+        assertThat(Announcement.ofText("groups witnesses restores later 1=7f 1a=ffffffffffffffff"))
+                .isEqualTo(Announcement.ofThisVersion(GROUPS));
+    }
+}
