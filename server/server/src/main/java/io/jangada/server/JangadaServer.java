@@ -11,6 +11,8 @@ import io.jangada.server.auth.TokenUpkeep;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.cluster.AlarmUpkeep;
 import io.jangada.server.cluster.AutoCompaction;
+import io.jangada.server.cluster.ClusterFeature;
+import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DiskSpaceReclaimer;
@@ -40,8 +42,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class JangadaServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JangadaServer.class);
-    private static final Duration IDENTITY_TIME = Duration.ofSeconds(1);
+    private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(1);
 
     private static final String CLIENT_PORT = "client port";
     private static final int MAX_QUEUED_READS = 10_000;
@@ -157,8 +157,8 @@ public final class JangadaServer implements AutoCloseable {
         new AutoCompaction(node, store, backend.requests(), port.timer(), config.history()).begin();
         new TokenUpkeep(backend.access().tokens(), backend.requests(), port.timer()).begin();
         new RemovalWatch(node, identity.self(), events, port.timer()).begin();
-        MemberAddress described =
-                new MemberAddress(config.name(), List.of(config.advertisePeerUrl()), clientUrls, MemberAddress.PERIODS);
+        MemberAddress described = new MemberAddress(
+                config.name(), List.of(config.advertisePeerUrl()), clientUrls, ClusterFeatures.OWN_LEVEL);
         MemberAnnouncement description =
                 new MemberAnnouncement(clusterView, backend.membership(), port.timer(), described);
         AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
@@ -167,7 +167,7 @@ public final class JangadaServer implements AutoCloseable {
         announceServing(backend.requests(), clusterView, port, () -> {
             events.serving();
             alarms.begin();
-            new FormatUpgrade(backend.store(), clusterView).begin(port.timer());
+            new FormatUpgrade(backend.store(), clusterView.features()).begin(port.timer());
             divergence.begin();
             description.begin();
         });
@@ -242,22 +242,17 @@ public final class JangadaServer implements AutoCloseable {
         long noDeadline = System.nanoTime() + Duration.ofDays(365).toNanos();
         Future<?> unused = requests.readBarrier(noDeadline, clientPort.timer()).whenComplete((index, failure) -> {
             if (failure == null) {
-                long latest = System.nanoTime() + IDENTITY_TIME.toNanos();
-                announceServing(clusterView, clientPort.timer(), latest, serving);
+                // A new cluster needs a moment for leases. A cluster with a member of commit cb6540c serves without
+                // them.
+                Future<?> unusedWait = clusterView
+                        .features()
+                        .await(ClusterFeature.LEASES, LEASES_TIMEOUT, clientPort.timer())
+                        .thenRun(() -> {
+                            LOG.info("ready to serve client requests");
+                            serving.run();
+                        });
             }
         });
-    }
-
-    /** Waits for the identity of a new cluster, because leases need it. A cluster with older members has none. */
-    private static void announceServing(
-            ClusterView clusterView, ScheduledExecutorService timer, long latestNanos, Runnable serving) {
-        if (clusterView.currentMembership().identity() == 0 && System.nanoTime() - latestNanos < 0) {
-            Future<?> unused = timer.schedule(
-                    () -> announceServing(clusterView, timer, latestNanos, serving), 2, TimeUnit.MILLISECONDS);
-        } else {
-            LOG.info("ready to serve client requests");
-            serving.run();
-        }
     }
 
     private synchronized void opened(String name, AutoCloseable closing) {

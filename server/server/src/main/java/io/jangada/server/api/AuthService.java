@@ -46,10 +46,10 @@ import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.auth.FirstUserCheck;
 import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
-import io.jangada.server.auth.UpgradeGate;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +60,7 @@ import java.util.function.Supplier;
 /** The Auth service: users, roles, permissions and tokens. */
 final class AuthService extends AuthGrpc.AuthImplBase {
     private final AccessControl access;
-    private final UpgradeGate gate;
+    private final FirstUserCheck firstUser;
     private final Passwords passwords;
     private final Logins logins;
     private final EtcdHeaders headers;
@@ -70,7 +70,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     AuthService(Backend backend, EtcdHeaders headers, Commands commands, CallLimits limits) {
         this.access = backend.access();
-        this.gate = new UpgradeGate(backend.store(), backend.clusterView());
+        this.firstUser = new FirstUserCheck(backend.store(), backend.clusterView());
         this.passwords = new Passwords(backend.budget());
         this.logins = new Logins(access, passwords);
         this.headers = headers;
@@ -334,7 +334,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private <T extends MessageLite> void execute(
             UnaryCall<T> call, CompletableFuture<AuthRequest> request, Function<ResponseHeader, T> answer) {
         call.replyAfter(
-                gate.passed(call.eventLoop())
+                firstUser
+                        .passed(call.eventLoop())
                         .thenCombine(request, (passed, change) -> change)
                         .thenCompose(change -> commands.propose(change, call)),
                 changed -> answer.apply(headers.at(changed.revision())));

@@ -15,8 +15,9 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.cluster.ClusterFeature;
+import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
-import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class Commands {
     private final KeyValueStore store;
     private final AccessControl access;
     private final ClusterRequests<KvResponse> requests;
-    private final ClusterView clusterView;
+    private final ClusterFeatures features;
     private final Duration timeout;
     private final int maxRequestBytes;
     private final long minTtlSeconds;
@@ -39,7 +40,7 @@ final class Commands {
         this.store = backend.store();
         this.access = backend.access();
         this.requests = backend.requests();
-        this.clusterView = backend.clusterView();
+        this.features = backend.clusterView().features();
         this.timeout = backend.limits().requestTimeout();
         this.maxRequestBytes = backend.limits().maxRequestBytes();
         this.minTtlSeconds = minTtlSeconds(backend.timing());
@@ -73,16 +74,15 @@ final class Commands {
         return renewals.renew(id, timer);
     }
 
-    /** Rejects commands for leases while there may be members of older versions: they would stop at such a command. */
     private void requireLeases() {
-        if (clusterView.currentMembership().identity() == 0) {
+        if (!features.isAvailable(ClusterFeature.LEASES)) {
             throw new ServerException(ServerError.OLD_MEMBERS);
         }
     }
 
     /** Returns the command that raises an alarm. */
     AlarmChangeRequest raise(Alarm alarm) {
-        if (clusterView.currentMembership().identity() == 0) {
+        if (!features.isAvailable(ClusterFeature.ALARMS)) {
             throw new ServerException(ServerError.OLD_MEMBERS_WITHOUT_ALARMS);
         }
         return new AlarmChangeRequest(true, alarm);

@@ -127,8 +127,7 @@ public final class AlarmUpkeep {
 
     /** Proposes a change, which the next check repeats if it fails. */
     private void change(boolean raise, Alarm alarm) {
-        if (clusterView.currentMembership().identity() == 0) {
-            // Members of older versions would stop at this command.
+        if (!clusterView.features().isAvailable(ClusterFeature.ALARMS)) {
             return;
         }
         byte[] command = KvCommands.encode(new AlarmChangeRequest(raise, alarm));

@@ -95,9 +95,8 @@ public final class DivergenceCheck {
         if (!node.status().raft().leads()) {
             pausesToMark = PAUSES_BEFORE_FIRST_MARK;
         } else if (--pausesToMark <= 0
-                && members.identity() != 0
+                && clusterView.features().isAvailable(ClusterFeature.STATE_MARKS)
                 && members.members().size() > 1) {
-            // Members without an identity may have an older version, which would stop at such a command.
             pausesToMark = PAUSES_BETWEEN_MARKS;
             propose(new StateMarkRequest(nextKey(mark), BYTES_PER_MARK));
         }

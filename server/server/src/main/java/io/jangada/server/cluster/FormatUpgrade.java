@@ -2,7 +2,6 @@ package io.jangada.server.cluster;
 
 import io.jangada.kv.KeyValueStore;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** Changes the store to the newest format when all members can read it: snapshots bring its files to them. */
@@ -10,12 +9,12 @@ public final class FormatUpgrade {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final KeyValueStore store;
-    private final ClusterView clusterView;
+    private final ClusterFeatures features;
     private boolean done;
 
-    public FormatUpgrade(KeyValueStore store, ClusterView clusterView) {
+    public FormatUpgrade(KeyValueStore store, ClusterFeatures features) {
         this.store = store;
-        this.clusterView = clusterView;
+        this.features = features;
     }
 
     /** Starts the checks on the timer's thread. */
@@ -24,13 +23,9 @@ public final class FormatUpgrade {
     }
 
     private void check() {
-        if (!done && allReadPeriods(clusterView.members())) {
+        if (!done && features.isAvailable(ClusterFeature.HISTORY_PERIODS)) {
             store.format().usePeriods();
             done = true;
         }
-    }
-
-    static boolean allReadPeriods(List<Member> members) {
-        return !members.isEmpty() && members.stream().allMatch(member -> member.level() >= MemberAddress.PERIODS);
     }
 }

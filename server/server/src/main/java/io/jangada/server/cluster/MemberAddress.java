@@ -12,32 +12,26 @@ import java.util.StringJoiner;
  * The description of a member that the membership stores as its address
  * ({@link io.jangada.core.model.MemberInfo#address}):
  *
- * <pre>{@code name=n1 peers=http://10.0.0.1:2380 clients=http://10.0.0.1:2379,http://n1.example:2379 level=2}</pre>
+ * <pre>{@code name=n1 peers=http://10.0.0.1:2380 clients=http://10.0.0.1:2379,http://n1.example:2379 level=3}</pre>
  *
  * The fields are separated by spaces, in any order, and each appears at most once. Unknown fields of later versions are
- * ignored.
+ * ignored. Only this class knows the text.
  *
- * <p>Versions without TLS cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains
- * all peer URLs with {@code http}, and {@code secure-peers} the actual ones.
+ * <p>Commit cb6540c cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains all
+ * peer URLs with {@code http}, and {@code secure-peers} the actual ones.
  *
  * @param name the name; empty for a member that was added but not started yet
  * @param peerUrls the addresses for other members; there is at least one, and the first is used
  * @param clientUrls the addresses for clients; empty until the member has announced them
- * @param level the formats that the member understands: {@link #PERIODS}, {@link #USERS}, or 0 for an older program
- *     version or a member that was not started yet
+ * @param level the {@linkplain ClusterFeatures features} of the member; 0 if it was not started yet or runs commit
+ *     cb6540c
  */
 public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level) {
-    /** The level of members that understand users, roles and permissions. */
-    public static final int USERS = 2;
-
-    /** The level of members that also read the files of a store with its history in periods. */
-    public static final int PERIODS = 3;
-
     private static final String NAME = "name";
     private static final String PEERS = "peers";
     private static final String SECURE_PEERS = "secure-peers";
     private static final String CLIENTS = "clients";
-    /** The client URLs with TLS. Older versions ignore this field; they could not read the URLs. */
+    /** The client URLs with TLS. Commit cb6540c ignores this field; it cannot read the URLs. */
     private static final String SECURE_CLIENTS = "secure-clients";
 
     private static final String LEVEL = "level";

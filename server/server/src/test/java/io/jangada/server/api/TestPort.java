@@ -13,11 +13,11 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.server.ClientPort;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
+import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
-import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerLimits;
@@ -84,7 +84,7 @@ public final class TestPort implements AutoCloseable {
 
     /** Returns two members in a group with this identity; 0 stands for a group that may have older members. */
     static Membership members(long identity) {
-        return members(identity, MemberAddress.USERS);
+        return members(identity, ClusterFeature.USERS.level());
     }
 
     /** Returns two members that have announced this level. */

@@ -1,0 +1,32 @@
+package io.jangada.server.cluster;
+
+/**
+ * A command or file format that not every version of the server can read. {@link ClusterFeatures} reports whether all
+ * members can, and describes how to add a feature.
+ *
+ * <p>Commit cb6540c has none of these features, and commit 0cdd3750 has all up to level 3. The levels are stored in
+ * memberships, so they never change.
+ */
+public enum ClusterFeature {
+    /** The commands that grant, renew and revoke leases. */
+    LEASES(1),
+    /** The commands that raise and clear alarms. */
+    ALARMS(1),
+    /** The command with which the members compare hashes of their stores. */
+    STATE_MARKS(1),
+    /** The commands for users, roles and permissions. */
+    USERS(2),
+    /** Store files with the history in periods. Snapshots bring these files to other members. */
+    HISTORY_PERIODS(3);
+
+    private final int level;
+
+    ClusterFeature(int level) {
+        this.level = level;
+    }
+
+    /** Returns the lowest {@linkplain MemberAddress#level level} of a member that has this feature. */
+    public int level() {
+        return level;
+    }
+}
