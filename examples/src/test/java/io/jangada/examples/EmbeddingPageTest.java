@@ -75,6 +75,23 @@ final class EmbeddingPageTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
+    // [join
+    static RaftNode<String> startNew(ReplicatedMap map, NodeId id, String address, Path directory) throws IOException {
+        return Jangada.builder(map)
+                .self(id, address)
+                .directory(directory)
+                .join()
+                .start();
+    }
+    // join]
+
+    // [replace
+    static CompletableFuture<MembershipAt> replace(RaftNode<?> node, NodeId leaving, NodeId joining, String address) {
+        MembershipStep step = new MembershipStep.Replace(joining, MemberInfo.at(address), leaving);
+        return node.changeMembership(MembershipChange.of(step), Duration.ofMinutes(1));
+    }
+    // replace]
+
     @Test
     void readsAtEveryLevel() throws Exception {
         RaftNode<String> node = nodes.get(0);
@@ -84,13 +101,16 @@ final class EmbeddingPageTest {
         // propose]
         assertThat(get(previous)).isEmpty();
         // [requests
-        CompletableFuture<ResultAt<String>> withPosition = node.proposeForPosition(command("a=1"));
-        List<CompletableFuture<String>> inOrder = node.proposeAll(List.of(command("a=2"), command("a=3")));
+        byte[] first = "a=1".getBytes(StandardCharsets.UTF_8);
+        byte[] second = "a=2".getBytes(StandardCharsets.UTF_8);
+        byte[] third = "a=3".getBytes(StandardCharsets.UTF_8);
+        CompletableFuture<ResultAt<String>> withPosition = node.proposeForPosition(first);
+        List<CompletableFuture<String>> results = node.proposeAll(List.of(second, third));
         CompletableFuture<Long> allApplied = node.barrier(Duration.ofSeconds(5));
         // requests]
         assertThat(get(withPosition).position().index()).isPositive();
         assertThat(get(allApplied)).isGreaterThan(get(withPosition).position().index());
-        assertThat(inOrder).map(CompletableFuture::join).containsExactly("1", "2");
+        assertThat(results).map(CompletableFuture::join).containsExactly("1", "2");
         // [reads
         CompletableFuture<String> linearizable = node.read(() -> map.get("greeting"));
         CompletableFuture<String> byLease = node.read(ReadLevel.LEASE, () -> map.get("greeting"));
@@ -106,14 +126,13 @@ final class EmbeddingPageTest {
 
     @Test
     void aNewNodeGetsTheSnapshotAndReplacesAnother() throws Exception {
-        RaftNode<String> node = nodes.get(0);
         for (int i = 0; i < 200; i++) {
-            assertThat(get(node.propose(command("name" + i + "=text")))).isEmpty();
+            assertThat(get(nodes.get(0).propose(command("name" + i + "=text")))).isEmpty();
         }
-        for (RaftNode<String> each : nodes) {
-            assertThat(get(each.readBarrier())).isPositive();
+        for (RaftNode<String> node : nodes) {
+            assertThat(get(node.readBarrier())).isPositive();
             // [snapshot
-            CompletableFuture<SnapshotMeta> taken = each.takeSnapshot();
+            CompletableFuture<SnapshotMeta> taken = node.takeSnapshot();
             // snapshot]
             assertThat(get(taken).index()).isPositive();
         }
@@ -121,18 +140,9 @@ final class EmbeddingPageTest {
         maps.add(fourthMap);
         String address = addresses.get(3);
         Path data = folder.resolve("node4");
-        // [join
-        RaftNode<String> fourth = Jangada.builder(fourthMap)
-                .self(NodeId.of(4), address)
-                .directory(data)
-                .join()
-                .start();
-        MembershipChange replace =
-                MembershipChange.of(new MembershipStep.Replace(NodeId.of(4), MemberInfo.at(address), NodeId.of(3)));
-        CompletableFuture<MembershipAt> replaced = node.changeMembership(replace, Duration.ofMinutes(1));
-        // join]
+        RaftNode<String> fourth = startNew(fourthMap, NodeId.of(4), address, data);
         nodes.add(fourth);
-        MembershipAt after = get(replaced);
+        MembershipAt after = get(replace(nodes.get(0), NodeId.of(3), NodeId.of(4), address));
         assertThat(after.membership().voters()).containsExactly(NodeId.of(1), NodeId.of(2), NodeId.of(4));
         assertThat(get(fourth.read(() -> fourthMap.get("name199")))).isEqualTo("text");
         // The node started from a snapshot: it has no copy of the first entries.
@@ -143,11 +153,7 @@ final class EmbeddingPageTest {
         maps.set(3, new ReplicatedMap());
         ReplicatedMap again = maps.get(3);
         // join() has no effect now: the folder names the group.
-        RaftNode<String> restarted = Jangada.builder(again)
-                .self(NodeId.of(4), address)
-                .directory(data)
-                .join()
-                .start();
+        RaftNode<String> restarted = startNew(again, NodeId.of(4), address, data);
         nodes.set(3, restarted);
         assertThat(get(restarted.read(() -> again.get("name0")))).isEqualTo("other");
     }
@@ -155,14 +161,14 @@ final class EmbeddingPageTest {
     @Test
     void leadershipIsTransferred() throws Exception {
         assertThat(get(nodes.get(0).propose(command("a=b")))).isEmpty();
-        RaftNode<String> leader = nodes.stream()
-                .filter(node -> node.status().raft().leads())
+        RaftNode<String> node = nodes.stream()
+                .filter(each -> each.status().raft().leads())
                 .findFirst()
                 .orElseThrow();
         // [transfer
-        CompletableFuture<NodeId> next = leader.transferLeadership(NodeId.NONE, Duration.ofSeconds(2));
+        CompletableFuture<NodeId> next = node.transferLeadership(NodeId.NONE, Duration.ofSeconds(2));
         // transfer]
-        assertThat(get(next)).isNotEqualTo(leader.status().raft().self());
+        assertThat(get(next)).isNotEqualTo(node.status().raft().self());
     }
 
     @Test
@@ -179,6 +185,6 @@ final class EmbeddingPageTest {
     @Test
     void thePageShowsThisCode() throws IOException {
         PageCode.requireShown(
-                "EmbeddingPageTest", 6, "starting-a-node.md", "reads.md", "snapshots-and-backups.md", "membership.md");
+                "EmbeddingPageTest", 7, "starting-a-node.md", "reads.md", "snapshots-and-backups.md", "membership.md");
     }
 }

@@ -24,7 +24,8 @@ final class PageCode {
         int found = 0;
         while (part.find()) {
             found++;
-            assertThat(text).contains(part.group(2).stripIndent());
+            // Code in a numbered list is indented.
+            assertThat(text).containsIgnoringWhitespaces(part.group(2));
         }
         assertThat(found).isEqualTo(parts);
     }

@@ -52,47 +52,68 @@ final class RecoveryPageTest {
         return node.propose(command.getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
     }
 
+    // [export
+    static void export(RaftNode<?> node, Path backup) throws IOException {
+        SnapshotMeta taken = node.takeSnapshot().join();
+        try (InputStream snapshot = node.exportSnapshot(taken)) {
+            Files.copy(snapshot, backup);
+        }
+    }
+    // export]
+
+    // [restore
+    static void restore(RaftNode<?> leader, Path backup) throws IOException {
+        try (InputStream snapshot = Files.newInputStream(backup)) {
+            leader.restoreSnapshot(snapshot, Duration.ofMinutes(5));
+        }
+    }
+    // restore]
+
+    // [create
+    static void create(Path directory, NodeId self, Map<NodeId, MemberInfo> voters, Path backup) throws IOException {
+        LogIdentity owner = new LogIdentity(new ClusterId(1), self);
+        try (InputStream snapshot = Files.newInputStream(backup)) {
+            NodeFolder.at(directory).create(owner, Membership.ofVoters(voters), snapshot);
+        }
+    }
+    // create]
+
+    // [inspect
+    static void inspect(Path directory) throws IOException {
+        NodeFolder stopped = NodeFolder.at(directory);
+        if (stopped.hasState()) {
+            ForcedMembership.Survivor log = stopped.describe();
+            System.out.println("term " + log.lastTerm() + ", index " + log.lastIndex());
+        }
+    }
+    // inspect]
+
+    // [recover
+    static void continueAlone(Path directory, NodeId self) throws IOException {
+        NodeFolder.at(directory).keepOnly(List.of(self));
+    }
+    // recover]
+
     @Test
     void backupsAndRecovery() throws Exception {
         Path backup = folder.resolve("backup");
         Path data = folder.resolve("map-1");
         try (RaftNode<String> node = start(new ReplicatedMap(), data)) {
             assertThat(propose(node, "a=1")).isEmpty();
-            // [export
-            SnapshotMeta taken = node.takeSnapshot().join();
-            try (InputStream snapshot = node.exportSnapshot(taken)) {
-                Files.copy(snapshot, backup);
-            }
-            // export]
+            export(node, backup);
             assertThat(propose(node, "a=2")).isEqualTo("1");
-            RaftNode<String> leader = node;
-            // [restore
-            try (InputStream snapshot = Files.newInputStream(backup)) {
-                leader.restoreSnapshot(snapshot, Duration.ofMinutes(5));
-            }
-            // restore]
+            restore(node, backup);
             assertThat(propose(node, "a=3")).isEqualTo("1");
         }
-        // [inspect
-        NodeFolder stopped = NodeFolder.at(data);
-        boolean hasRun = stopped.hasState();
-        ForcedMembership.Survivor content = stopped.describe();
-        // inspect]
-        assertThat(hasRun).isTrue();
-        assertThat(content.lastIndex()).isPositive();
-        // [recover
-        stopped.keepOnly(List.of(NodeId.of(1)));
-        // recover]
+        inspect(data);
+        assertThat(NodeFolder.at(data).hasState()).isTrue();
+        assertThat(NodeFolder.at(data).describe().lastIndex()).isPositive();
+        continueAlone(data, NodeId.of(1));
         try (RaftNode<String> node = start(new ReplicatedMap(), data)) {
             assertThat(propose(node, "a=4")).isEqualTo("3");
         }
         Path newData = folder.resolve("new-1");
-        // [create
-        Membership members = Membership.ofVoters(Map.of(NodeId.of(1), MemberInfo.at(address)));
-        try (InputStream snapshot = Files.newInputStream(backup)) {
-            NodeFolder.at(newData).create(new LogIdentity(new ClusterId(1), NodeId.of(1)), members, snapshot);
-        }
-        // create]
+        create(newData, NodeId.of(1), Map.of(NodeId.of(1), MemberInfo.at(address)), backup);
         try (RaftNode<String> node = start(new ReplicatedMap(), newData)) {
             assertThat(propose(node, "a=5")).isEqualTo("1");
         }

@@ -3,6 +3,7 @@ package io.jangada;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
@@ -67,12 +68,30 @@ class SessionClusterTest {
         nodes.forEach(RaftNode::close);
     }
 
+    // [wrap
+    static Jangada<SessionReply<String>> builderWithSessions(StateMachine<String> yours) {
+        return Jangada.builder(new SessionStateMachine<>(yours, ResultCodec.TEXT));
+    }
+    // wrap]
+
+    // [session
+    static String submitOne(RaftNode<SessionReply<String>> node, byte[] command) {
+        try (Session<String> session =
+                Session.open(node, SessionOptions.DEFAULT).join()) {
+            return session.submit(command).join();
+        }
+    }
+    // session]
+
+    // [any node
+    static Proposer<String> inTurn(List<RaftNode<SessionReply<String>>> nodes) {
+        AtomicInteger turn = new AtomicInteger();
+        return command -> nodes.get(turn.getAndIncrement() % nodes.size()).propose(command);
+    }
+    // any node]
+
     private RaftNode<SessionReply<String>> startOne(int id) throws IOException {
-        Lines lines = machines.get(id - 1);
-        // [wrap
-        SessionStateMachine<String> machine = new SessionStateMachine<>(lines, ResultCodec.TEXT);
-        Jangada<SessionReply<String>> builder = Jangada.builder(machine);
-        // wrap]
+        Jangada<SessionReply<String>> builder = builderWithSessions(machines.get(id - 1));
         for (int other = 1; other <= 3; other++) {
             String address = addresses.get(other - 1);
             builder = other == id ? builder.self(NodeId.of(other), address) : builder.peer(NodeId.of(other), address);
@@ -103,11 +122,7 @@ class SessionClusterTest {
 
     @Test
     void everyCommandTakesEffectOnceAlthoughLeadersStop() throws Exception {
-        AtomicInteger turn = new AtomicInteger();
-        // [any node
-        Proposer<String> anyNode =
-                command -> nodes.get(turn.getAndIncrement() % nodes.size()).propose(command);
-        // any node]
+        Proposer<String> anyNode = inTurn(nodes);
         List<Session<String>> sessions = new ArrayList<>();
         for (int client = 0; client < CLIENTS; client++) {
             sessions.add(get(Session.open(anyNode, SessionOptions.DEFAULT, SessionClock.system())));
@@ -148,14 +163,13 @@ class SessionClusterTest {
     @Test
     void aSessionOfOneNode() throws Exception {
         RaftNode<SessionReply<String>> node = nodes.get(1);
-        // [session
-        Session<String> session = Session.open(node, SessionOptions.DEFAULT).get(30, TimeUnit.SECONDS);
+        assertThat(submitOne(node, "first".getBytes(StandardCharsets.UTF_8))).isEqualTo("1");
+        Session<String> session = get(Session.open(node, SessionOptions.DEFAULT));
         CompletableFuture<String> number = session.submit("a line".getBytes(StandardCharsets.UTF_8));
-        // session]
-        assertThat(get(number)).isEqualTo("1");
+        assertThat(get(number)).isEqualTo("2");
         assertThat(session.isOver()).isFalse();
         session.close();
-        assertThat(get(nodes.get(2).read(machines.get(2)::all))).containsExactly("a line");
+        assertThat(get(nodes.get(2).read(machines.get(2)::all))).containsExactly("first", "a line");
     }
 
     @Test
@@ -165,7 +179,7 @@ class SessionClusterTest {
         int found = 0;
         while (example.find()) {
             found++;
-            assertThat(page).contains(example.group(2).stripIndent());
+            assertThat(page).containsIgnoringWhitespaces(example.group(2));
         }
         assertThat(found).isEqualTo(3);
     }

@@ -68,13 +68,18 @@ class JangadaMetricsTest {
         return registry.get(name).gauge().value();
     }
 
+    // [bind
+    static JangadaMetrics bind(RaftNode<?> node, MeterRegistry registry) {
+        JangadaMetrics metrics = new JangadaMetrics(node, Tags.of("group", "orders"));
+        metrics.bindTo(registry);
+        return metrics;
+    }
+    // bind]
+
     @Test
     void theMetersCountCommands() throws Exception {
         RaftNode<Long> node = leader();
-        // [bind
-        JangadaMetrics metrics = new JangadaMetrics(node, Tags.of("group", "orders"));
-        metrics.bindTo(registry);
-        // bind]
+        JangadaMetrics metrics = bind(node, registry);
         long last = 0;
         for (int i = 0; i < 10; i++) {
             last = get(node.propose(new byte[100]));
@@ -160,6 +165,6 @@ class JangadaMetricsTest {
                 .matcher(source);
         assertThat(code.find()).isTrue();
         assertThat(Files.readString(Path.of("../../docs/library/observing.md")))
-                .contains(code.group(1).stripIndent());
+                .containsIgnoringWhitespaces(code.group(1));
     }
 }
