@@ -18,9 +18,14 @@
     </module>
     <module name="ParameterNumber">
       <property name="max" value="6"/>
-      <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
+      <property name="tokens" value="METHOD_DEF"/>
       <!-- The signature of an overridden method may be that of a library. -->
       <property name="ignoreOverriddenMethods" value="true"/>
+    </module>
+    <!-- A constructor names each collaborator, so that no class needs a holder object. -->
+    <module name="ParameterNumber">
+      <property name="max" value="12"/>
+      <property name="tokens" value="CTOR_DEF"/>
     </module>
     <module name="RecordComponentNumber">
       <property name="max" value="15"/>

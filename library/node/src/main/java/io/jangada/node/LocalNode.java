@@ -25,6 +25,38 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.SnapshotTrigger;
+import io.jangada.node.apply.StartState;
+import io.jangada.node.apply.StateRestorer;
+import io.jangada.node.disk.BackgroundWorker;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.disk.NoSnapshots;
+import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.host.GroupTransport;
+import io.jangada.node.loop.CommandAdmission;
+import io.jangada.node.loop.CurrentConfig;
+import io.jangada.node.loop.EffectExecutor;
+import io.jangada.node.loop.InboxReceiver;
+import io.jangada.node.loop.InboxWriter;
+import io.jangada.node.loop.LoopMeter;
+import io.jangada.node.loop.LoopReports;
+import io.jangada.node.loop.LoopTimers;
+import io.jangada.node.loop.NodeLifecycle;
+import io.jangada.node.loop.NodeLoop;
+import io.jangada.node.loop.StateReplacement;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.observe.Observers;
+import io.jangada.node.request.AppendListeners;
+import io.jangada.node.request.Failure;
+import io.jangada.node.request.GroupOperation;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.OpenRequests;
+import io.jangada.node.request.Request;
+import io.jangada.node.request.RequestArguments;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RestoreRequest;
+import io.jangada.node.thread.CallbackExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +64,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a group in this process.
@@ -61,45 +91,59 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final CurrentConfig config;
     private final Clock clock;
     private final Inbox<R> inbox;
-    private final Workers<R> workers;
+    private final Observers observers;
+    private final Meters meters;
+    private final Applier<R> applier;
     private final NodeLoop<R> loop;
-    private final CallbackExecutor callbacks = new CallbackExecutor();
-    private final AppendListeners appendListeners = new AppendListeners(callbacks.inOrder());
-    private final CommandAdmission admission;
     private final NodeLifecycle<R> lifecycle;
+    private final InboxWriter<R> writer;
+    private final CallbackExecutor callbacks = new CallbackExecutor();
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
         NodeConfig initial = given.withRaft(given.raft().withFreesSpace(stateMachine::freesSpace));
+        GroupTransport host = ports.transport() instanceof GroupTransport shared ? shared : null;
         this.clock = ports.clock();
-        boolean hosted = ports.transport() instanceof GroupTransport;
-        this.inbox = new Inbox<>(initial.inboxCapacity(), hosted);
-        this.config = new CurrentConfig(initial, hosted, inbox::reconfigured);
-        LogPosition applied = Restores.trustedPosition(stateMachine, ports);
-        Recovery recovery = Recovery.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
+        this.inbox = new Inbox<>(initial.inboxCapacity(), host != null);
+        this.config = new CurrentConfig(initial, host != null, inbox::reconfigured);
+        this.observers = new Observers(callbacks);
+        this.meters = new Meters(clock);
+
+        LogPosition applied = StateRestorer.trustedPosition(stateMachine, ports);
+        StartState start = StartState.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
                 .committedTo(ports.storage().recoveredCommitIndex());
         Raft raft = stateMachine instanceof Witness
-                ? Raft.startWitness(initial.raft(), recovery.recovered(), seed, clock.nanoTime())
-                : Raft.start(initial.raft(), recovery.recovered(), seed, clock.nanoTime());
-        // If the log is damaged, this is less than the state machine has applied.
-        long startIndex = raft.status().commitIndex();
-        Monitor monitor = new Monitor(new Observers(callbacks), new Meters(clock));
-        SnapshotWriter writer = new SnapshotWriter(ports.snapshots(), inbox, monitor);
-        MembershipAt start = recovery.membershipAtStart(initial.raft()).orElseGet(() -> raft.membershipAt(startIndex));
+                ? Raft.startWitness(initial.raft(), start.recovered(), seed, clock.nanoTime())
+                : Raft.start(initial.raft(), start.recovered(), seed, clock.nanoTime());
+        // If the log is damaged, the commit index is less than the state machine has applied.
+        MembershipAt membership = start.membershipAtStart(initial.raft())
+                .orElseGet(() -> raft.membershipAt(raft.status().commitIndex()));
+
+        SnapshotWorker snapshots = new SnapshotWorker(ports.snapshots(), inbox, observers, meters);
         SnapshotTrigger trigger =
-                new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), writer, start, recovery);
-        this.workers = new Workers<>(
-                new Journal(ports.storage(), inbox, monitor.meters(), clock),
-                new Applier<>(stateMachine, ports, inbox, trigger, recovery, monitor.meters()),
-                new BackgroundWorker(ports.storage(), ports.snapshots(), inbox, monitor),
-                writer,
-                monitor);
-        workers.background().onSnapshotUnreadable(this::replaceSnapshot);
+                new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
+        Journal journal = new Journal(ports.storage(), inbox, meters, clock);
+        this.applier = new Applier<>(stateMachine, ports, inbox, trigger, start, meters);
+        BackgroundWorker background =
+                new BackgroundWorker(ports.storage(), ports.snapshots(), inbox, observers, meters);
+        background.onSnapshotUnreadable(this::replaceSnapshot);
+
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
-        EffectExecutor<R> executor =
-                new EffectExecutor<>(initial, raft, ports.transport(), workers, requests, startIndex);
-        this.loop = new NodeLoop<>(initial, raft, inbox, executor, workers, clock);
-        this.admission = new CommandAdmission(initial, inbox, executor, clock);
-        this.lifecycle = new NodeLifecycle<>(initial.raft().self(), loop, workers, callbacks, appendListeners, clock);
+        EffectExecutor<R> executor = new EffectExecutor<>(
+                initial.group(), raft, ports.transport(), journal, applier, background, requests, meters);
+        LoopReports reports = new LoopReports(initial, observers, meters);
+        LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, ports.transport(), meters);
+        LoopTimers timers = host == null ? new LoopTimers(raft) : host.timersFor(raft, inbox, journal, reports, meter);
+        this.loop = new NodeLoop<>(
+                initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock);
+
+        AppendListeners listeners = new AppendListeners(callbacks.inOrder());
+        CommandAdmission admission =
+                new CommandAdmission(initial, inbox, requests.proposals(), executor, applier, clock);
+        this.lifecycle = new NodeLifecycle<>(
+                initial.raft().self(), loop, journal, applier, background, snapshots, callbacks, listeners, clock);
+        this.writer =
+                new InboxWriter<>(config, inbox, admission, loop, applier, lifecycle, callbacks, listeners, clock);
+        executor.connectToMembers();
     }
 
     /**
@@ -110,7 +154,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-        node.loop.connectToMembers();
+
         ports.transport().register(config.group(), new InboxReceiver(node.inbox));
         return node;
     }
@@ -158,136 +202,64 @@ public final class LocalNode<R> implements CommandIntake<R> {
      * @throws IllegalStateException if the node has been started or closed before
      */
     public LocalNode<R> start(WorkerPool pool) {
-        lifecycle.startOn(pool);
+        lifecycle.startOn(pool.threads);
         return this;
     }
 
     @Override
     public CompletableFuture<R> propose(byte[] command) {
         requireNonNull(command, "command");
-        return isRejected(command) ? rejection(command) : submit(command.clone(), null, config.requestTimeout());
+        return writer.propose(command, null, config.requestTimeout());
     }
 
     @Override
     public CompletableFuture<R> propose(byte[] command, Duration timeout) {
         requireNonNull(command, "command");
-        Arguments.requirePositive("timeout", timeout);
-        return isRejected(command) ? rejection(command) : submit(command.clone(), null, timeout);
+        RequestArguments.requirePositive("timeout", timeout);
+        return writer.propose(command, null, timeout);
     }
 
     @Override
     public CompletableFuture<R> propose(byte[] command, Consumer<? super LogPosition> appended) {
         requireNonNull(command, "command");
         requireNonNull(appended, "appended");
-        return isRejected(command) ? rejection(command) : submit(command.clone(), appended, config.requestTimeout());
+        return writer.propose(command, appended, config.requestTimeout());
     }
 
     @Override
     public CompletableFuture<R> proposeOwned(byte[] command, Duration timeout) {
         requireNonNull(command, "command");
-        Arguments.requirePositive("timeout", timeout);
+        RequestArguments.requirePositive("timeout", timeout);
         Duration shorter = timeout.compareTo(config.requestTimeout()) < 0 ? timeout : config.requestTimeout();
-        return isRejected(command) ? rejection(command) : submit(command, null, shorter);
-    }
-
-    private boolean isTooLarge(byte[] command) {
-        return command.length > config.raft().limits().maxCommandBytes();
-    }
-
-    private boolean isRejected(byte[] command) {
-        return isTooLarge(command) || isOverloaded();
-    }
-
-    private boolean isOverloaded() {
-        // A failed or closed node reports that instead, because a retry cannot succeed.
-        return lifecycle.isRunning() && loop.failure() == null && admission.rejects();
-    }
-
-    private <T> CompletableFuture<T> rejection(byte[] command) {
-        int maxBytes = config.raft().limits().maxCommandBytes();
-        return CompletableFuture.failedFuture(
-                isTooLarge(command) ? RequestErrors.tooLarge(command, maxBytes) : RequestErrors.overloaded());
-    }
-
-    /** Submits a command whose array becomes part of this node's log, so nothing may modify it after this call. */
-    private CompletableFuture<R> submit(
-            byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
-        Request.Propose<R> proposal = proposal(owned, appended, timeout, clock.nanoTime());
-        submit(proposal, () -> inbox.offer(proposal));
-        return proposal.future;
-    }
-
-    private Request.Propose<R> proposal(
-            byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout, long nowNanos) {
-        Request.Propose<R> proposal =
-                new Request.Propose<>(owned, appended, nowNanos + Arguments.nanos(timeout), appendListeners);
-        proposal.createdAtNanos = nowNanos;
-        return proposal;
+        return writer.proposeOwned(command, shorter);
     }
 
     @Override
     public CompletableFuture<ResultAt<R>> proposeForPosition(byte[] command) {
         requireNonNull(command, "command");
-        if (isRejected(command)) {
-            return rejection(command);
-        }
-        Request.Propose<R> proposal = proposal(command.clone(), null, config.requestTimeout(), clock.nanoTime());
-        submit(proposal, () -> inbox.offer(proposal));
-        return proposal.resultAt();
+        return writer.proposeForPosition(command);
     }
 
     @Override
     public List<CompletableFuture<R>> proposeAll(List<byte[]> commands) {
         List<byte[]> all = new ArrayList<>(requireNonNull(commands, "commands"));
         all.forEach(command -> requireNonNull(command, "commands contains null"));
-        if (all.size() > config.inboxCapacity()) {
-            throw new IllegalArgumentException("commands has " + all.size() + " elements; a batch can have at most "
-                    + config.inboxCapacity() + ". Split it");
-        }
-        long nowNanos = clock.nanoTime();
-        List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
-        List<Request.Propose<R>> batch = new ArrayList<>(all.size());
-        boolean overloaded = isOverloaded();
-        for (byte[] command : all) {
-            if (overloaded || isTooLarge(command)) {
-                futures.add(rejection(command));
-            } else {
-                Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);
-                futures.add(next.future);
-                batch.add(next);
-            }
-        }
-        submit(batch);
-        return futures;
-    }
-
-    /** Submits commands through one place in the queue. */
-    private void submit(List<Request.Propose<R>> batch) {
-        if (lifecycle.isClosed()) {
-            batch.forEach(command -> command.fail(RequestErrors.closed()));
-            return;
-        }
-        batch.forEach(this::attach);
-        if (inbox.offerBatch(batch)) {
-            lifecycle.requestQueued();
-        } else {
-            batch.forEach(command -> command.future.completeExceptionally(RequestErrors.overloaded()));
-        }
+        return writer.proposeAll(all);
     }
 
     @Override
     public CompletableFuture<Long> barrier(Duration timeout) {
         Request.Read<Long> read = new Request.Read<>(
                 ReadLevel.LINEARIZABLE,
-                workers.applier()::appliedIndex,
-                deadlineNanos(Arguments.requirePositive("timeout", timeout)));
-        submit(read, () -> inbox.offerBarrier(read));
+                applier::appliedIndex,
+                deadlineNanos(RequestArguments.requirePositive("timeout", timeout)));
+        writer.barrier(read);
         return read.future;
     }
 
     @Override
     public CompletableFuture<Long> readBarrier() {
-        return read(workers.applier()::appliedIndex);
+        return read(applier::appliedIndex);
     }
 
     @Override
@@ -300,67 +272,31 @@ public final class LocalNode<R> implements CommandIntake<R> {
         requireNonNull(level, "level");
         Request.Read<Q> read =
                 new Request.Read<>(level, requireNonNull(query, "query"), deadlineNanos(config.requestTimeout()));
-        boolean local = level instanceof ReadLevel.Local && !workers.applier().isWitness();
-        submit(read, () -> local ? readLocally(read) : inbox.offer(read));
+        writer.read(read);
         return read.future;
     }
 
-    /** Passes a read directly to the applier, because a local read does not need the protocol. */
-    private boolean readLocally(Request.Read<?> read) {
-        if (workers.applier().waitingReads() >= config.raft().limits().maxPendingReads()) {
-            return false;
-        }
-        Failure failure = loop.failure();
-        if (failure != null) {
-            read.fail(failure.toException());
-        } else {
-            workers.applier().read(read);
-        }
-        return true;
-    }
-
-    /** Submits a request through a queue that returns false if it is full. */
-    private void submit(Request request, BooleanSupplier queue) {
-        if (lifecycle.isClosed()) {
-            request.fail(RequestErrors.closed());
-            return;
-        }
-        attach(request);
-        if (queue.getAsBoolean()) {
-            lifecycle.requestQueued();
-        } else {
-            request.future().completeExceptionally(RequestErrors.overloaded());
-        }
-    }
-
-    private void attach(Request request) {
-        // The applier does not complete operations, so user code on its thread may wait for them.
-        boolean completedByApplier = !(request instanceof Operation);
-        request.future()
-                .attach(callbacks, completedByApplier ? workers.applier().calls() : null);
-    }
-
     private long deadlineNanos(Duration timeout) {
-        return clock.nanoTime() + Arguments.nanos(timeout);
+        return clock.nanoTime() + RequestArguments.nanos(timeout);
     }
 
     @Override
     public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
-        Arguments.requireComplete(change);
-        Operation.Change operation =
-                new Operation.Change(change, deadlineNanos(Arguments.requirePositive("timeout", timeout)));
-        submit(operation, () -> inbox.offer(operation));
+        RequestArguments.requireComplete(change);
+        GroupOperation.Change operation =
+                new GroupOperation.Change(change, deadlineNanos(RequestArguments.requirePositive("timeout", timeout)));
+        writer.operation(operation);
         return operation.future;
     }
 
     @Override
     public CompletableFuture<NodeId> transferLeadership(NodeId target, Duration timeout) {
         requireNonNull(target, "target");
-        long timeoutNanos = Arguments.nanos(Arguments.requirePositive("timeout", timeout));
+        long timeoutNanos = RequestArguments.nanos(RequestArguments.requirePositive("timeout", timeout));
         // The core ends the transfer after the timeout. The future also waits for the election that may follow.
         long deadlineNanos = deadlineNanos(timeout) + 4 * config.raft().timing().electionTimeoutMaxNanos();
-        Operation.Transfer operation = new Operation.Transfer(target, timeoutNanos, deadlineNanos);
-        submit(operation, () -> inbox.offer(operation));
+        GroupOperation.Transfer operation = new GroupOperation.Transfer(target, timeoutNanos, deadlineNanos);
+        writer.operation(operation);
         return operation.future;
     }
 
@@ -371,8 +307,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     @Override
     public CompletableFuture<Void> stepDown() {
-        Operation.StepDown operation = new Operation.StepDown(deadlineNanos(config.requestTimeout()));
-        submit(operation, () -> inbox.offer(operation));
+        GroupOperation.StepDown operation = new GroupOperation.StepDown(deadlineNanos(config.requestTimeout()));
+        writer.operation(operation);
         return operation.future;
     }
 
@@ -385,8 +321,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure.toException());
         }
-        CompletableFuture<SnapshotMeta> taken = workers.applier().trigger().request(callbacks);
-        workers.applier().wake();
+        CompletableFuture<SnapshotMeta> taken = applier.takeSnapshot(callbacks);
         lifecycle.requestQueued();
         return taken;
     }
@@ -397,12 +332,10 @@ public final class LocalNode<R> implements CommandIntake<R> {
      * @param reader runs the calls of the backup, which can block
      */
     public Restore restore(Backup backup, Executor reader, Duration timeout) {
-        Restore restore = new Restore(backup, reader, deadlineNanos(Arguments.requirePositive("timeout", timeout)));
-        restore.future.attach(callbacks, workers.applier().calls());
-        inbox.restores().submit(restore);
-        inbox.wake();
-        lifecycle.requestQueued();
-        return restore;
+        RestoreRequest restore =
+                new RestoreRequest(backup, reader, deadlineNanos(RequestArguments.requirePositive("timeout", timeout)));
+        writer.restore(restore);
+        return new Restore(restore);
     }
 
     /**
@@ -412,7 +345,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     @Deprecated
     public void replaceBy(SnapshotMeta stored) {
-        inbox.replaceBy(StateReplacement.requireNewest(stored, workers.applier()));
+        inbox.replaceBy(StateReplacement.requireNewest(stored, applier));
     }
 
     /** Takes a new snapshot at once, because a follower waits for one and the newest is unreadable. */
@@ -452,17 +385,17 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     @Override
     public <E extends NodeEvent> Observation observe(Class<E> type, Consumer<? super E> observer) {
-        return workers.monitor().observers().add(requireNonNull(type, "type"), requireNonNull(observer, "observer"));
+        return observers.add(requireNonNull(type, "type"), requireNonNull(observer, "observer"));
     }
 
     @Override
     public void addMetricsListener(MetricsListener listener) {
-        workers.monitor().meters().add(requireNonNull(listener, "listener"));
+        meters.add(requireNonNull(listener, "listener"));
     }
 
     @Override
     public void removeMetricsListener(MetricsListener listener) {
-        workers.monitor().meters().remove(requireNonNull(listener, "listener"));
+        meters.remove(requireNonNull(listener, "listener"));
     }
 
     @Override

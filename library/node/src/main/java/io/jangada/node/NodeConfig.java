@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.config.RaftConfig;
+import io.jangada.node.request.RequestArguments;
 import java.time.Duration;
 
 /**
@@ -30,7 +31,7 @@ public record NodeConfig(
         requireNonNull(raft, "raft");
         requireNonNull(group, "group");
         requireNonNull(snapshots, "snapshots");
-        Arguments.requirePositive("requestTimeout", requestTimeout);
+        RequestArguments.requirePositive("requestTimeout", requestTimeout);
         if (inboxCapacity < 16) {
             throw new IllegalArgumentException("inboxCapacity is " + inboxCapacity + "; it must be at least 16");
         }

@@ -1,16 +1,13 @@
 package io.jangada.node;
 
-import static java.util.Objects.requireNonNull;
-
 import io.jangada.api.spi.Backup;
+import io.jangada.node.request.RestoreRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -19,16 +16,10 @@ import java.util.concurrent.Executors;
  * {@link io.jangada.api.RaftNode#restoreSnapshot} has the contract. Thread-safe.
  */
 public final class Restore {
-    final RequestFuture<Long> future = new RequestFuture<>();
-    final long deadlineNanos;
-    private final Backup backup;
-    private final Executor reader;
-    private volatile boolean interrupted;
+    private final RestoreRequest request;
 
-    Restore(Backup backup, Executor reader, long deadlineNanos) {
-        this.backup = requireNonNull(backup, "backup");
-        this.reader = requireNonNull(reader, "reader");
-        this.deadlineNanos = deadlineNanos;
+    Restore(RestoreRequest request) {
+        this.request = request;
     }
 
     /**
@@ -55,14 +46,14 @@ public final class Restore {
 
     private void await() {
         try {
-            future.get();
+            future().get();
         } catch (ExecutionException e) {
             throw new CompletionException(e.getCause());
         } catch (InterruptedException e) {
             interrupt();
             Thread.currentThread().interrupt();
             // Only the loop knows whether the restore can still take effect, and it answers in its next turn.
-            future.join();
+            future().join();
         } finally {
             // The wait is rejected on the thread that applies commands.
             interrupt();
@@ -74,7 +65,7 @@ public final class Restore {
      * {@link io.jangada.api.RaftNode#restoreSnapshot}.
      */
     public CompletableFuture<Long> future() {
-        return future;
+        return request.future;
     }
 
     /**
@@ -82,27 +73,6 @@ public final class Restore {
      * state is unchanged, and otherwise with an {@link io.jangada.api.error.OutcomeUnknownException}.
      */
     public void interrupt() {
-        interrupted = true;
-    }
-
-    boolean isInterrupted() {
-        return interrupted || future.isCancelled();
-    }
-
-    /** Starts to read the next piece. The result is empty after the last one. */
-    CompletableFuture<Optional<Backup.Piece>> read(int maxBytes) {
-        CompletableFuture<Optional<Backup.Piece>> piece = new CompletableFuture<>();
-        try {
-            reader.execute(() -> {
-                try {
-                    piece.complete(Optional.ofNullable(backup.next(maxBytes)));
-                } catch (Throwable e) {
-                    piece.completeExceptionally(e);
-                }
-            });
-        } catch (RuntimeException | Error e) {
-            piece.completeExceptionally(e);
-        }
-        return piece;
+        request.interrupt();
     }
 }

@@ -8,6 +8,13 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.node.host.GroupTransport;
+import io.jangada.node.host.HostHeartbeats;
+import io.jangada.node.host.HostMembers;
+import io.jangada.node.host.HostedGroups;
+import io.jangada.node.thread.SharedThreads;
+import io.jangada.node.thread.WorkerRunner;
+import io.jangada.node.thread.WorkerThread;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,12 +28,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SharedTransport implements AutoCloseable {
     /** The group id of the shared heartbeats. No node can use it. */
-    public static final GroupId HOST_GROUP = new GroupId(0);
+    public static final GroupId HOST_GROUP = HostHeartbeats.GROUP;
 
-    final Transport transport;
-    final HostedGroups groups;
-    final HostHeartbeats heartbeats;
-    final HostMembers members;
+    private final Transport transport;
+    private final HostedGroups groups;
+    private final HostHeartbeats heartbeats;
+    private final HostMembers members;
     private volatile List<WorkerRunner> runners = List.of();
 
     private SharedTransport(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
@@ -45,7 +52,7 @@ public final class SharedTransport implements AutoCloseable {
         SharedTransport shared = assemble(self, transport, timing, clock, new SecureRandom().nextLong());
         // The heartbeats have their own thread. If they waited for busy groups, all idle groups would start elections.
         shared.runners = List.of(
-                pool.runnerFor(shared.groups, WorkerPool.Kind.LOOP, clock),
+                pool.threads.runnerFor(shared.groups, SharedThreads.Kind.LOOP, clock),
                 new WorkerThread(shared.heartbeats, clock, "jangada-" + self + "-heartbeats"));
         shared.runners.forEach(WorkerRunner::start);
         return shared;
@@ -71,7 +78,7 @@ public final class SharedTransport implements AutoCloseable {
         if (requireNonNull(group, "group").equals(HOST_GROUP)) {
             throw new IllegalArgumentException("Group 0 is reserved for the heartbeats of hosts. Use another id");
         }
-        return new GroupTransport(this, group);
+        return new GroupTransport(group, transport, groups, heartbeats, members);
     }
 
     /** Stops the heartbeats. */

@@ -2,20 +2,8 @@ package io.jangada.node;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.spi.Clock;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
+import io.jangada.node.thread.SharedThreads;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Threads that the nodes of several groups share in one process.
@@ -44,34 +32,15 @@ public final class WorkerPool implements AutoCloseable {
         }
     }
 
-    enum Kind {
-        LOOP,
-        DISK,
-        SLOW,
-        USER
-    }
+    final SharedThreads threads;
 
-    private static final ThreadLocal<@Nullable WorkerPool> OWNER = new ThreadLocal<>();
-
-    private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
-    private final List<ExecutorService> fixed = new ArrayList<>();
-    private final ScheduledThreadPoolExecutor timer;
-    private final GrowingExecutor userCode;
-
-    private WorkerPool(String name, int userThreads) {
-        timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name + "-timer"));
-        timer.setRemoveOnCancelPolicy(true);
-        userCode = new GrowingExecutor(userThreads, named(name + "-user")).watchedBy(timer);
+    private WorkerPool(SharedThreads threads) {
+        this.threads = threads;
     }
 
     /** Starts a pool whose threads have names that begin with this one. */
     public static WorkerPool start(String name, Sizes sizes) {
-        WorkerPool pool = new WorkerPool(name, sizes.disks());
-        pool.addThreads(Kind.LOOP, name + "-loop", sizes.loops());
-        pool.addThreads(Kind.DISK, name + "-disk", sizes.disks());
-        pool.addThreads(Kind.SLOW, name + "-slow", sizes.slow());
-        pool.executors.put(Kind.USER, pool.userCode);
-        return pool;
+        return new WorkerPool(SharedThreads.start(name, sizes));
     }
 
     /**
@@ -88,178 +57,17 @@ public final class WorkerPool implements AutoCloseable {
      * </ul>
      */
     public static WorkerPool on(String name, Executor executor) {
-        requireNonNull(executor, "executor");
-        WorkerPool pool = new WorkerPool(name, 1);
-        Executor guarded = new GuardedExecutor(executor, pool.userCode);
-        for (Kind kind : Kind.values()) {
-            pool.executors.put(kind, guarded);
-        }
-        return pool;
-    }
-
-    private void addThreads(Kind kind, String name, int threads) {
-        // Each worker is in the queue at most once, so the number of workers bounds the queue.
-        ExecutorService executor = Executors.newFixedThreadPool(threads, named(name));
-        fixed.add(executor);
-        executors.put(kind, executor);
-    }
-
-    private ThreadFactory named(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> new Thread(
-                () -> {
-                    OWNER.set(this);
-                    task.run();
-                },
-                name + "-" + number.incrementAndGet());
+        return new WorkerPool(SharedThreads.on(name, requireNonNull(executor, "executor")));
     }
 
     /** Returns whether the calling thread belongs to this pool. It must then not wait for the nodes of the pool. */
     public boolean ownsCurrentThread() {
-        return OWNER.get() == this;
-    }
-
-    WorkerRunner runnerFor(Worker worker, Kind kind, Clock clock) {
-        return new PooledRunner(worker, requireNonNull(executors.get(kind)), clock);
-    }
-
-    /** Returns the executor for listeners and callbacks. */
-    Executor callbacks() {
-        return userCode;
+        return threads.ownsCurrentThread();
     }
 
     /** Ends each thread after its current step. */
     @Override
     public void close() {
-        timer.shutdownNow();
-        fixed.forEach(ExecutorService::shutdown);
-        userCode.close();
-    }
-
-    /** Runs the steps of one worker, one at a time. A signal during a step causes another step. */
-    private final class PooledRunner implements WorkerRunner {
-        private final Worker worker;
-        private final Executor executor;
-        private final Clock clock;
-        private boolean queued;
-        private boolean signalled;
-        private boolean stopping;
-        private @Nullable Thread running;
-        private @Nullable ScheduledFuture<?> alarm;
-        private long alarmAtNanos;
-
-        PooledRunner(Worker worker, Executor executor, Clock clock) {
-            this.worker = worker;
-            this.executor = executor;
-            this.clock = clock;
-        }
-
-        @Override
-        public void start() {
-            worker.onWork(this::wake);
-            wake();
-        }
-
-        private synchronized void wake() {
-            if (queued || stopping) {
-                return;
-            }
-            if (running == null) {
-                queued = true;
-                executor.execute(this::run);
-            } else {
-                signalled = true;
-            }
-        }
-
-        private void run() {
-            synchronized (this) {
-                queued = false;
-                if (stopping) {
-                    return;
-                }
-                signalled = false;
-                running = Thread.currentThread();
-            }
-            // User code may have interrupted this thread. That must not affect a custom store or other user code.
-            boolean unused = Thread.interrupted();
-            long deadlineNanos = Long.MAX_VALUE;
-            try {
-                deadlineNanos = worker.runOnce(clock.nanoTime());
-            } finally {
-                ended(deadlineNanos);
-            }
-        }
-
-        private synchronized void ended(long deadlineNanos) {
-            running = null;
-            notifyAll();
-            if (signalled) {
-                wake();
-            } else if (deadlineNanos != Long.MAX_VALUE && !stopping) {
-                setAlarm(deadlineNanos);
-            }
-        }
-
-        /** Keeps an earlier alarm: an unnecessary step costs less than a new alarm after each step. */
-        private void setAlarm(long deadlineNanos) {
-            if (alarm != null && alarmAtNanos - deadlineNanos <= 0) {
-                return;
-            }
-            cancelAlarm();
-            long wait = deadlineNanos - clock.nanoTime();
-            if (wait <= 0) {
-                wake();
-            } else {
-                alarmAtNanos = deadlineNanos;
-                alarm = timer.schedule(this::alarmReached, wait, TimeUnit.NANOSECONDS);
-            }
-        }
-
-        private synchronized void alarmReached() {
-            alarm = null;
-            wake();
-        }
-
-        private void cancelAlarm() {
-            ScheduledFuture<?> current = alarm;
-            if (current != null) {
-                current.cancel(false);
-                alarm = null;
-            }
-        }
-
-        @Override
-        public synchronized boolean isCurrent() {
-            return running == Thread.currentThread();
-        }
-
-        @Override
-        public synchronized void stop() {
-            stopping = true;
-            cancelAlarm();
-        }
-
-        @Override
-        public synchronized boolean awaitEnd(long nanos) {
-            long untilNanos = System.nanoTime() + nanos;
-            boolean interrupted = false;
-            for (long left = nanos; running != null && left > 0; left = untilNanos - System.nanoTime()) {
-                try {
-                    TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, 1_000_000));
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-            return running == null;
-        }
-
-        @Override
-        public synchronized @Nullable Thread thread() {
-            return running;
-        }
+        threads.close();
     }
 }

@@ -15,6 +15,7 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
+import io.jangada.node.apply.StartState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +116,7 @@ class DamagedLogTest {
     @Test
     void aNodeStartsWithoutTheSnapshotBeforeItsLog() {
         LogState log = new LogState(HardState.INITIAL, 11, 20, 3, List.of(new TermStart(11, 3)), List.of());
-        Recovery recovery = Recovery.of(log, Optional.empty(), new LogPosition(0, 0));
+        StartState recovery = StartState.of(log, Optional.empty(), new LogPosition(0, 0));
         assertThat(recovery.recovered().lacksBeginning()).isTrue();
         assertThat(recovery.restore()).isNull();
         assertThat(recovery.intactTo()).isZero();

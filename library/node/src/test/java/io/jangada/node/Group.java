@@ -38,19 +38,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group of nodes that a test steps in virtual time, over a network without delay. */
-final class Group {
-    static final long MILLISECOND = 1_000_000;
+public final class Group {
+    public static final long MILLISECOND = 1_000_000;
 
     /** Keeps all applied commands in order. */
-    static final class RecordingMachine implements StateMachine<String> {
-        final List<String> applied = new ArrayList<>();
+    public static final class RecordingMachine implements StateMachine<String> {
+        public final List<String> applied = new ArrayList<>();
         /** True for a state machine with a store of its own, which survives a restart of the node. */
-        boolean durable;
+        public boolean durable;
 
         boolean givesSnapshots = true;
-        long lastApplied;
-        long lastAppliedTerm;
-        int restored;
+        public long lastApplied;
+        public long lastAppliedTerm;
+        public int restored;
         Runnable afterRestore = () -> {};
         int snapshotsAsked;
         int snapshotsHeld;
@@ -138,8 +138,8 @@ final class Group {
     }
 
     /** The configuration that all nodes of the group share. */
-    record Setup(int size, Options options, SnapshotPolicy snapshots) {
-        static Setup of(int size) {
+    public record Setup(int size, Options options, SnapshotPolicy snapshots) {
+        public static Setup of(int size) {
             return new Setup(size, Options.DEFAULT, SnapshotPolicy.ON_REQUEST);
         }
     }
@@ -176,7 +176,7 @@ final class Group {
 
     final Map<NodeId, MessageReceiver> receivers = new HashMap<>();
     private final Deque<Message> network = new ArrayDeque<>();
-    long nowNanos = 1_000 * MILLISECOND;
+    public long nowNanos = 1_000 * MILLISECOND;
     /** The number of messages that were not lost. */
     long sent;
 
@@ -184,7 +184,7 @@ final class Group {
         this(new Setup(size, Options.DEFAULT.withForwarding(forward), SnapshotPolicy.ON_REQUEST));
     }
 
-    Group(Setup setup) {
+    public Group(Setup setup) {
         this(setup, 0);
     }
 
@@ -225,7 +225,7 @@ final class Group {
     }
 
     /** Restarts a node with the contents of its disk. A state machine without a store of its own starts empty. */
-    LocalNode<String> restart(NodeId id) {
+    public LocalNode<String> restart(NodeId id) {
         node(id.value()).close();
         if (!machine(id).durable) {
             machines.put(id, new RecordingMachine());
@@ -280,7 +280,7 @@ final class Group {
         };
     }
 
-    LocalNode<String> node(long id) {
+    public LocalNode<String> node(long id) {
         LocalNode<String> node = nodes.get(NodeId.of(id));
         if (node == null) {
             throw new IllegalStateException("no node " + id);
@@ -288,7 +288,7 @@ final class Group {
         return node;
     }
 
-    MemorySnapshots snapshots(NodeId id) {
+    public MemorySnapshots snapshots(NodeId id) {
         MemorySnapshots store = snapshots.get(id);
         if (store == null) {
             throw new IllegalStateException("no snapshots of " + id);
@@ -304,7 +304,7 @@ final class Group {
         return storage;
     }
 
-    RecordingMachine machine(NodeId id) {
+    public RecordingMachine machine(NodeId id) {
         RecordingMachine machine = machines.get(id);
         if (machine == null) {
             throw new IllegalStateException("no state machine of " + id);
@@ -313,7 +313,7 @@ final class Group {
     }
 
     /** Runs the workers and delivers messages until nothing more happens at the current time. */
-    void settle() {
+    public void settle() {
         for (int quiet = 0; quiet < 3; ) {
             Message message = network.poll();
             if (message == null) {
@@ -354,7 +354,7 @@ final class Group {
         network.add(message);
     }
 
-    void pass(long milliseconds) {
+    public void pass(long milliseconds) {
         for (long passed = 0; passed < milliseconds; passed += 10) {
             nowNanos += 10 * MILLISECOND;
             settle();
@@ -362,7 +362,7 @@ final class Group {
     }
 
     /** Lets time pass until a reachable node leads, and returns this node. */
-    LocalNode<String> elect() {
+    public LocalNode<String> elect() {
         for (int i = 0; i < 1_000; i++) {
             pass(10);
             for (LocalNode<String> node : nodes.values()) {
@@ -383,7 +383,7 @@ final class Group {
                 .orElseThrow();
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -15,20 +15,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot store in memory that keeps only the newest snapshot. It can simulate failures. */
-final class MemorySnapshots implements SnapshotStore {
+public final class MemorySnapshots implements SnapshotStore {
     private @Nullable SnapshotMeta newest;
     private byte[] content = new byte[0];
     private @Nullable SnapshotMeta arriving;
     private byte[] arrived = new byte[0];
     private @Nullable SnapshotMeta damaged;
-    boolean fail;
+    public boolean fail;
     /** Makes reading the newest snapshot for followers fail, until a new one is taken. */
     boolean unreadable;
 
     int taken;
 
     /** Damages the newest snapshot, so that only its header remains. */
-    synchronized void damage() {
+    public synchronized void damage() {
         damaged = newest;
         newest = null;
     }
@@ -44,7 +44,7 @@ final class MemorySnapshots implements SnapshotStore {
     }
 
     /** Stores a snapshot as if a leader had sent it. */
-    synchronized SnapshotMeta put(long index, long term, MembershipAt membership, byte[] state) {
+    public synchronized SnapshotMeta put(long index, long term, MembershipAt membership, byte[] state) {
         SnapshotMeta meta = new SnapshotMeta(index, term, membership, state.length, Arrays.hashCode(state));
         newest = meta;
         content = state.clone();

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A log in memory. It can simulate failures and damage. */
-final class MemoryStorage implements Storage {
+public final class MemoryStorage implements Storage {
     private final List<Entry> entries = new ArrayList<>();
     /** The intact entries after a gap. */
     private final List<Entry> afterGap = new ArrayList<>();
@@ -28,9 +28,9 @@ final class MemoryStorage implements Storage {
     private HardState hardState = HardState.INITIAL;
     private long baseIndex;
     private long baseTerm;
-    boolean failSync;
-    StorageSpace space = StorageSpace.UNLIMITED;
-    int spaceAsked;
+    public boolean failSync;
+    public StorageSpace space = StorageSpace.UNLIMITED;
+    public int spaceAsked;
     int syncs;
 
     @Override

@@ -7,7 +7,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 
 /** A transport that reaches no other node. */
-final class NoPeers implements Transport {
+public final class NoPeers implements Transport {
     @Override
     public void register(GroupId id, MessageReceiver receiver) {}
 

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Returns how requests have ended. */
-final class Outcome {
+public final class Outcome {
 
     private Outcome() {}
 
     /** Returns the exception with which a future has failed. Fails the test if the future has not failed. */
-    static Throwable failureOf(CompletableFuture<?> future) {
+    public static Throwable failureOf(CompletableFuture<?> future) {
         List<Throwable> caught = new ArrayList<>();
         assertThat(future).isCompletedExceptionally();
         assertThat(future.handle((result, failure) -> caught.add(failure))).isDone();

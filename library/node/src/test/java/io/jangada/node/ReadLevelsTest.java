@@ -7,6 +7,8 @@ import io.jangada.api.error.NodeFailedException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
+import io.jangada.node.loop.EffectHarness;
+import io.jangada.node.request.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -22,6 +22,7 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SpaceLevel;
+import io.jangada.node.apply.LoggedBackup;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -11,6 +11,8 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
+import io.jangada.node.disk.BackgroundWorker;
+import io.jangada.node.disk.SnapshotWorker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,7 +187,7 @@ class SnapshotsTest {
         settleWithoutSnapshots();
         List<NodeEvent> alarms = new ArrayList<>();
         node.observe(NodeEvent.SnapshotFailed.class, alarms::add);
-        ((SnapshotWriter) snapshotWorker()).abandon();
+        ((SnapshotWorker) snapshotWorker()).abandon();
         snapshotWorker().runOnce(group.nowNanos);
         assertThat(alarms).isEmpty();
         assertThat(Outcome.failureOf(held))

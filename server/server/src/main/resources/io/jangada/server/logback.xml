@@ -12,7 +12,7 @@
   <logger name="io.grpc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <!-- Changes of role and leader are logged by StatusLog, with the members' names. -->
-  <logger name="io.jangada.node.NodeLoop" level="WARN"/>
+  <logger name="io.jangada.node.loop.NodeLoop" level="WARN"/>
   <root level="${jangada.log.level:-ERROR}">
     <appender-ref ref="STDERR"/>
   </root>

@@ -5,6 +5,7 @@ import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.MembershipCodec;
+import io.jangada.node.apply.LoggedBackup;
 
 /** Gives the fuzz tests access to the formats that only this package reads. */
 public final class NodeParsers {

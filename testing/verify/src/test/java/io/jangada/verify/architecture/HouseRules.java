@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -22,7 +23,14 @@ import java.util.Set;
  * {@link PlantedViolationTest} to planted violations.
  */
 final class HouseRules {
-    static final int MAX_FIELDS = 15;
+    static final int MAX_FIELDS = 24;
+    static final int MAX_MUTABLE_FIELDS = 15;
+
+    /**
+     * The exported packages whose classes only connect the packages below them. Those packages may use the records,
+     * interfaces and exceptions of their facade, so that they need no copies of them.
+     */
+    static final Set<String> FACADES = Set.of("io.jangada.node", "io.jangada.storage");
 
     /** The packages of the core from top to bottom. A package may use packages of its own line and of later lines. */
     static final List<Set<String>> CORE_ORDER = List.of(
@@ -55,6 +63,16 @@ final class HouseRules {
             Set.of("io.jangada.storage.format"),
             Set.of("io.jangada.storage.file"),
             Set.of("io.jangada.storage.disk"));
+
+    /** The packages of the node from top to bottom. A package may use packages of its own line and of later lines. */
+    static final List<Set<String>> NODE_ORDER = List.of(
+            Set.of("io.jangada.node"),
+            Set.of("io.jangada.node.host"),
+            Set.of("io.jangada.node.loop"),
+            Set.of("io.jangada.node.apply"),
+            Set.of("io.jangada.node.disk"),
+            Set.of("io.jangada.node.request"),
+            Set.of("io.jangada.node.observe", "io.jangada.node.thread"));
 
     /** An allow-list, so that packages which Java or a library adds later are forbidden too. */
     static final ArchRule CORE_USES_ALMOST_NOTHING = classes()
@@ -97,8 +115,18 @@ final class HouseRules {
             .should(new KeepThePackageOrder(STORAGE_ORDER))
             .because("the file formats must not depend on the code that uses them");
 
-    static final ArchRule NO_PACKAGE_CYCLES =
-            slices().matching("io.jangada.(**)").should().beFreeOfCycles();
+    static final ArchRule NODE_PACKAGE_ORDER = classes()
+            .that()
+            .resideInAPackage("io.jangada.node..")
+            .should(new KeepThePackageOrder(NODE_ORDER))
+            .because("the workers reach the loop only through its inbox, and the loop does not know about hosts");
+
+    static final ArchRule NO_PACKAGE_CYCLES = slices().matching("io.jangada.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(
+                    DescribedPredicate.alwaysTrue(),
+                    DescribedPredicate.describe("shared by a facade", HouseRules::isSharedByFacade));
 
     static final ArchRule FEW_FIELDS = classes()
             .that()
@@ -145,6 +173,12 @@ final class HouseRules {
 
     private HouseRules() {}
 
+    private static boolean isSharedByFacade(JavaClass type) {
+        JavaClass target = type.getBaseComponentType();
+        return FACADES.contains(target.getPackageName())
+                && (target.isRecord() || target.isInterface() || target.isAssignableTo(Exception.class));
+    }
+
     private static final class UseOnlyAllowedModules extends ArchCondition<JavaClass> {
         UseOnlyAllowedModules() {
             super("use only the modules that HouseModule allows");
@@ -189,7 +223,10 @@ final class HouseRules {
             }
             for (Dependency dependency : item.getDirectDependenciesFromSelf()) {
                 String to = dependency.getTargetClass().getBaseComponentType().getPackageName();
-                if (!to.equals(from) && height(to) >= 0 && height(to) < height) {
+                if (!to.equals(from)
+                        && height(to) >= 0
+                        && height(to) < height
+                        && !isSharedByFacade(dependency.getTargetClass())) {
                     events.add(SimpleConditionEvent.violated(
                             dependency, from + " may not use " + to + ": " + dependency.getDescription()));
                 }
@@ -208,15 +245,19 @@ final class HouseRules {
 
     private static final class HaveFewFields extends ArchCondition<JavaClass> {
         HaveFewFields() {
-            super("have at most " + MAX_FIELDS + " fields, constants not counted");
+            super("have at most " + MAX_FIELDS + " fields, " + MAX_MUTABLE_FIELDS + " of them not final");
         }
 
         @Override
         public void check(JavaClass item, ConditionEvents events) {
-            long fields =
-                    item.getFields().stream().filter(HaveFewFields::counts).count();
-            if (fields > MAX_FIELDS) {
-                events.add(SimpleConditionEvent.violated(item, item.getName() + " has " + fields + " fields"));
+            List<JavaField> fields =
+                    item.getFields().stream().filter(HaveFewFields::counts).toList();
+            long mutable = fields.stream()
+                    .filter(field -> !field.getModifiers().contains(JavaModifier.FINAL))
+                    .count();
+            if (fields.size() > MAX_FIELDS || mutable > MAX_MUTABLE_FIELDS) {
+                events.add(SimpleConditionEvent.violated(
+                        item, item.getName() + " has " + fields.size() + " fields, " + mutable + " of them not final"));
             }
         }
 

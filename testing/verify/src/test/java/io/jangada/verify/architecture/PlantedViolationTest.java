@@ -128,6 +128,11 @@ final class PlantedViolationTest {
         assertOrderIsKept(HouseRules.STORAGE_PACKAGE_ORDER, HouseRules.STORAGE_ORDER);
     }
 
+    @Test
+    void aLowerPackageOfTheNodeMayNotUseAHigherOne() {
+        assertOrderIsKept(HouseRules.NODE_PACKAGE_ORDER, HouseRules.NODE_ORDER);
+    }
+
     /** Plants a dependency of each package on each higher one. */
     private void assertOrderIsKept(ArchRule rule, List<Set<String>> order) {
         List<String> packages =
@@ -178,15 +183,47 @@ final class PlantedViolationTest {
     }
 
     @Test
+    void aPackageMayUseOnlyTheRecordsInterfacesAndExceptionsOfItsFacade() {
+        JavaClasses allowed = PlantedClasses.compile(
+                folder.resolve("allowed"),
+                Map.of(
+                        "io.jangada.node.Front", "public class Front { io.jangada.node.loop.Back back; }",
+                        "io.jangada.node.Value", "public record Value() {}",
+                        "io.jangada.node.Port", "public interface Port {}",
+                        "io.jangada.node.Fault", "public class Fault extends Exception {}",
+                        "io.jangada.node.loop.Back",
+                                "import io.jangada.node.*; public class Back { Value a; Port b; Fault c; }"));
+        assertThat(violations(HouseRules.NO_PACKAGE_CYCLES, allowed)).isEmpty();
+        assertThat(violations(HouseRules.NODE_PACKAGE_ORDER, allowed)).isEmpty();
+        assertCaught(
+                HouseRules.NO_PACKAGE_CYCLES,
+                Map.of(
+                        "io.jangada.node.Front", "public class Front { io.jangada.node.loop.Back back; }",
+                        "io.jangada.node.loop.Back", "public class Back { io.jangada.node.Front front; }"),
+                "Cycle detected");
+        assertCaught(
+                HouseRules.NO_PACKAGE_CYCLES,
+                Map.of(
+                        "io.jangada.kv.NoFacade", "public record NoFacade(io.jangada.kv.egg.Egg egg) {}",
+                        "io.jangada.kv.egg.Egg", "public class Egg { io.jangada.kv.NoFacade owner; }"),
+                "Cycle detected");
+    }
+
+    @Test
     void aClassWithTooManyFieldsIsReported() {
+        String nine = "final int q = 0, r = 0, s = 0, t = 0, u = 0, v = 0, w = 0, x = 0, y = 0;";
         String fifteen = "int a, b, c, d, e, f, g, h, i, j, k, l, m, n, o;";
         assertCaught(
                 HouseRules.FEW_FIELDS,
                 Map.of("io.jangada.node.Wide", "class Wide { " + fifteen + " int p; }"),
-                "Wide has 16 fields");
+                "Wide has 16 fields, 16 of them not final");
+        assertCaught(
+                HouseRules.FEW_FIELDS,
+                Map.of("io.jangada.node.Wide", "class Wide { " + fifteen + nine + " final int z = 0; }"),
+                "Wide has 25 fields");
         JavaClasses allowed = PlantedClasses.compile(
                 folder.resolve("allowed"),
-                Map.of("io.jangada.node.Full", "class Full { static final int LIMIT = 1; " + fifteen + " }"));
+                Map.of("io.jangada.node.Full", "class Full { static final int LIMIT = 1; " + fifteen + nine + " }"));
         assertThat(violations(HouseRules.FEW_FIELDS, allowed)).isEmpty();
     }
 

@@ -1,0 +1,438 @@
+package io.jangada.node.apply;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.Timers;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
+import io.jangada.core.model.Invariants;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.node.LocalNode;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.Worker;
+import io.jangada.node.observe.ApplyTimer;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.request.Failure;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.Request;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.thread.UserCalls;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The worker of the state machine. Applies committed entries in order, restores snapshots, and runs queries.
+ *
+ * <p>Entries are applied in batches. After each batch, {@link WaitingRequests} delivers the results and runs the reads,
+ * and {@link SnapshotTrigger} may take a snapshot.
+ *
+ * @param <R> the result of a command
+ */
+public final class Applier<R> implements Worker {
+    private static final int BATCH_ENTRIES = 1024;
+    private static final int READ_BYTES = 1 << 20;
+
+    private final MachineCalls<R> machine;
+    private final LocalNode.Ports ports;
+    private final Inbox<R> inbox;
+    private final SnapshotTrigger trigger;
+    private final StateRestorer restorer;
+    private final UserCalls calls = new UserCalls();
+    private final ApplyQueue<R> queue = new ApplyQueue<>();
+    private final WaitingRequests<R> requests;
+    private final ApplyTimer timer;
+    private final AtomicLong entryBytes = new AtomicLong();
+    private volatile Runnable signal = () -> {};
+
+    /** The last entry that was passed to the state machine. */
+    private long lastIndex;
+
+    private long lastTerm;
+    /** The last entry whose effects are visible: its batch is complete. */
+    private volatile long appliedIndex;
+
+    private volatile long nextTimerMillis = Timers.NEVER;
+    private @Nullable Failure failure;
+
+    public Applier(
+            StateMachine<R> stateMachine,
+            LocalNode.Ports ports,
+            Inbox<R> inbox,
+            SnapshotTrigger trigger,
+            StartState start,
+            Meters meters) {
+        this.ports = ports;
+        this.inbox = inbox;
+        this.trigger = trigger;
+        this.requests = new WaitingRequests<>(calls, ports.clock(), inbox, meters);
+        this.restorer = new StateRestorer(stateMachine, ports, calls, trigger);
+        this.machine = new MachineCalls<>(stateMachine, calls, requests, restorer);
+        this.timer = new ApplyTimer(meters);
+        this.lastIndex = start.stateMachineIndex();
+        this.appliedIndex = start.stateMachineIndex();
+        trigger.onWritten(this::wake);
+        SnapshotMeta restore = start.restore();
+        if (restore != null) {
+            queue.add(new ApplyQueue.Install<>(restore));
+        }
+        if (start.recovered().applied() > (restore == null ? lastIndex : restore.index())) {
+            queue.add(new ApplyQueue.Commit<>(start.recovered().applied(), List.of(), List.of()));
+        }
+    }
+
+    /** Returns the index of the last entry whose effects a read can see. Thread-safe. */
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /**
+     * Returns the time of the earliest timer after the latest batch. A leader applies the first entry of its term, so
+     * the result includes its restored timers. Thread-safe.
+     */
+    public long nextTimerMillis() {
+        return nextTimerMillis;
+    }
+
+    /** Returns the size of the entries that are queued in memory. Thread-safe. */
+    public long entryBytes() {
+        return entryBytes.get();
+    }
+
+    /** Returns the number of reads that are queued or wait for their index. Thread-safe. */
+    public int waitingReads() {
+        return requests.readCount();
+    }
+
+    /** Returns whether this is the newest snapshot in the store. Thread-safe. */
+    public boolean hasNewest(SnapshotMeta snapshot) {
+        return ports.snapshots().newest().filter(snapshot::equals).isPresent();
+    }
+
+    /** Returns whether this node has no state. Thread-safe. */
+    public boolean isWitness() {
+        return machine.isWitness();
+    }
+
+    /**
+     * Requests a snapshot. Thread-safe.
+     *
+     * @param callbacks runs the callbacks of the returned future
+     */
+    public CompletableFuture<SnapshotMeta> takeSnapshot(Executor callbacks) {
+        CompletableFuture<SnapshotMeta> taken = trigger.request(callbacks);
+        wake();
+        return taken;
+    }
+
+    /** Changes the policy for snapshots. Thread-safe. */
+    public void setSnapshotPolicy(SnapshotPolicy policy) {
+        trigger.setPolicy(policy);
+        wake();
+    }
+
+    /** Fails the requests for snapshots that have not begun, because the node is closed. Thread-safe. */
+    public void failSnapshotRequests() {
+        trigger.failAll(RequestErrors::closed);
+    }
+
+    /** Fails the requests that wait for a call into user code, because the node is closed. Thread-safe. */
+    public void failBlockedRequests() {
+        calls.borrow(call -> relieve(RequestErrors::failClosed));
+    }
+
+    /** Returns the calls into the state machine, queries and callbacks. */
+    public UserCalls calls() {
+        return calls;
+    }
+
+    private static long weightOf(List<Entry> entries) {
+        long weight = 0;
+        for (Entry entry : entries) {
+            weight += entry.weight();
+        }
+        return weight;
+    }
+
+    /** Queues committed entries. See {@link ApplyQueue.Commit}. */
+    public void commit(long toIndex, List<Entry> entries, List<Request.Propose<R>> proposals) {
+        entryBytes.addAndGet(weightOf(entries));
+        submit(new ApplyQueue.Commit<>(toIndex, entries, proposals));
+    }
+
+    /** Queues a snapshot that replaces the state. */
+    public void install(SnapshotMeta snapshot) {
+        submit(new ApplyQueue.Install<>(snapshot));
+    }
+
+    /** Requests the trial of a backup whose pieces have been queued. */
+    public void tryBackup(StateRestorer.Trial trial) {
+        restorer.request(trial);
+        signal.run();
+    }
+
+    /** Queues a read, which runs when its index is applied. Thread-safe. */
+    public void read(Request.Read<?> read) {
+        requests.countRead();
+        submit(new ApplyQueue.Read<>(read));
+    }
+
+    private void submit(ApplyQueue.Work<R> work) {
+        queue.add(work);
+        signal.run();
+    }
+
+    /**
+     * Ends the current batch after the next entry, so that the results of a slow state machine do not wait for the
+     * whole batch. Thread-safe.
+     */
+    void deliverSoon() {
+        requests.deliverSoon();
+    }
+
+    private void wake() {
+        signal.run();
+    }
+
+    @Override
+    public long runOnce(long nowNanos) {
+        Failure earlier = failure;
+        if (earlier != null) {
+            failAll(earlier::toException);
+            return Long.MAX_VALUE;
+        }
+        try {
+            for (ApplyQueue.Work<R> work = queue.next(); work != null; work = queue.next()) {
+                if (work instanceof ApplyQueue.Commit<R> commit) {
+                    requests.add(commit.proposals());
+                    apply(commit);
+                    entryBytes.addAndGet(-weightOf(commit.entries()));
+                } else if (work instanceof ApplyQueue.Read<R> read) {
+                    requests.add(read.read());
+                } else if (work instanceof ApplyQueue.Install<R> install) {
+                    restore(install.snapshot());
+                }
+            }
+            if (restorer.isOpen()) {
+                runTrial();
+            }
+            endBatch();
+            if (restorer.isTentative()) {
+                return requests.failOverdueReads(restorer.deadlineNanos());
+            }
+            return restorer.isOpen() ? restorer.deadlineNanos() : trigger.deadlineNanos();
+        } catch (UserCalls.AbandonedException e) {
+            failAll(RequestErrors::closed);
+        } catch (Throwable e) {
+            String what = machine.failedCall().orElse("entry " + (lastIndex + 1) + " could not be applied");
+            failure = new Failure(what, e);
+            inbox.failed(what, e);
+            failAll(failure::toException);
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private void runTrial() throws IOException {
+        endBatch();
+        try {
+            restorer.runTrial(lastIndex, lastTerm);
+        } catch (IOException e) {
+            restoreNewer(lastIndex, e);
+        }
+    }
+
+    private void apply(ApplyQueue.Commit<R> commit) throws IOException {
+        rereadMemberships(Math.min(commit.toIndex(), trigger.index()));
+        for (Entry entry : commit.entries()) {
+            // Earlier entries may have left the memory before these were taken.
+            applyFromDisk(entry.index() - 1);
+            apply(entry);
+        }
+        applyFromDisk(commit.toIndex());
+        failReplaced();
+    }
+
+    /**
+     * Reads the entries again that the state machine had applied before the log was damaged, because they contain the
+     * membership. They are not applied again.
+     */
+    private void rereadMemberships(long toIndex) throws IOException {
+        while (trigger.membershipKnownTo() < toIndex) {
+            List<Entry> entries = ports.storage().read(trigger.membershipKnownTo() + 1, toIndex, READ_BYTES);
+            if (entries.isEmpty()) {
+                return; // A snapshot has replaced them.
+            }
+            for (Entry entry : entries) {
+                trigger.reread(entry);
+                if (entry.index() == lastIndex && LoggedBackup.isPiece(entry)) {
+                    // The state is that of a trial. The start could not see that, because the log had lost this entry.
+                    lastIndex = 0;
+                    restore(StateRestorer.wayBackAfterCrash(ports.snapshots()));
+                }
+            }
+        }
+    }
+
+    private void applyFromDisk(long toIndex) throws IOException {
+        while (lastIndex < toIndex) {
+            List<Entry> entries = ports.storage().read(lastIndex + 1, toIndex, READ_BYTES);
+            if (entries.isEmpty()) {
+                // A snapshot from a leader resets the log, possibly before this worker has read the committed entries.
+                Optional<SnapshotMeta> newest = ports.snapshots().newest();
+                if (newest.isEmpty() || newest.get().index() <= lastIndex) {
+                    throw Invariants.violated(
+                            "committed entry " + (lastIndex + 1) + " is neither in the log nor in a snapshot");
+                }
+                restore(newest.get());
+            }
+            for (Entry entry : entries) {
+                apply(entry);
+            }
+        }
+    }
+
+    private void apply(Entry entry) throws IOException {
+        if (entry.index() <= lastIndex) {
+            return; // A restored snapshot contains it.
+        }
+        if (entry.index() != lastIndex + 1) {
+            throw Invariants.violated("entry " + entry + " follows applied entry " + lastIndex);
+        }
+        if (entry.type() == EntryType.RESTORE && !restorer.isOpen()) {
+            endBatch();
+        }
+        if (lastIndex == appliedIndex) {
+            timer.batchStarts();
+        }
+        try {
+            machine.apply(entry);
+        } catch (IOException e) {
+            restoreNewer(lastIndex, e);
+            return;
+        }
+        lastIndex = entry.index();
+        lastTerm = entry.term();
+        trigger.applied(entry);
+        failReplaced();
+        if (lastIndex - appliedIndex >= BATCH_ENTRIES || requests.isDeliveryDue()) {
+            endBatch();
+        }
+    }
+
+    /** Fails the commands whose index has been applied without a result for them. */
+    private void failReplaced() {
+        if (!machine.holdsCommands()) {
+            requests.failReplaced(lastIndex);
+        }
+    }
+
+    /** Makes the effects of the applied entries visible. */
+    private void endBatch() {
+        boolean restoring = restorer.isOpen();
+        if (lastIndex > appliedIndex) {
+            if (!restoring) {
+                publishTimer(machine.endBatch(lastIndex, lastTerm));
+            }
+            failReplaced();
+            timer.batchEnded(lastIndex - appliedIndex, lastIndex);
+            appliedIndex = lastIndex;
+        }
+        requests.deliverResults();
+        if (!restorer.isTentative()) {
+            requests.runReads(appliedIndex);
+        }
+        if (restoring) {
+            trigger.failAll(() -> new SnapshotFailedException("the group restores a backup; retry after it", null));
+            return;
+        }
+        calls.begin("StateMachine.snapshot, or a callback of takeSnapshot");
+        try {
+            trigger.batchEnded(appliedIndex, ports.clock());
+        } finally {
+            calls.end();
+        }
+    }
+
+    private void publishTimer(long epochMillis) {
+        long previous = nextTimerMillis;
+        if (epochMillis != previous) {
+            nextTimerMillis = epochMillis;
+            if (epochMillis < previous) {
+                inbox.wake();
+            }
+        }
+    }
+
+    private void restore(SnapshotMeta snapshot) throws IOException {
+        if (snapshot.index() <= lastIndex) {
+            trigger.restored(snapshot);
+            return;
+        }
+        endBatch();
+        long startNanos = ports.clock().nanoTime();
+        try {
+            machine.restore(snapshot);
+        } catch (IOException e) {
+            restoreNewer(snapshot.index(), e);
+            return;
+        }
+        timer.restored(snapshot.sizeBytes(), startNanos);
+        lastIndex = snapshot.index();
+        appliedIndex = lastIndex;
+        trigger.restored(snapshot);
+        requests.failReplaced(lastIndex);
+    }
+
+    /**
+     * Restores a snapshot after this index if there is one. A leader may have sent it meanwhile, which deletes old
+     * snapshots and the pieces of a backup.
+     */
+    private void restoreNewer(long index, IOException why) throws IOException {
+        restore(ports.snapshots()
+                .newest()
+                .filter(newest -> newest.index() > index)
+                .orElseThrow(() -> why));
+    }
+
+    /**
+     * Completes the commands whose results wait for a blocked callback, and passes all other requests to the action.
+     * Only a thread that has borrowed the state of this worker may call this.
+     */
+    void relieve(Consumer<Request> action) {
+        requests.relieve(action);
+        queue.forEachRequest(action);
+    }
+
+    /**
+     * Fails all waiting requests, because no more entries will be applied. Called by this worker's thread, or after it
+     * has ended.
+     */
+    public void failAll(Supplier<RaftException> forReads) {
+        for (ApplyQueue.Work<R> work = queue.next(); work != null; work = queue.next()) {
+            if (work instanceof ApplyQueue.Commit<R> commit) {
+                requests.add(commit.proposals());
+            } else if (work instanceof ApplyQueue.Read<R> read) {
+                requests.add(read.read());
+            }
+        }
+        requests.failAll(forReads);
+        trigger.failAll(forReads);
+    }
+
+    @Override
+    public String roleName() {
+        return "apply";
+    }
+
+    @Override
+    public void onWork(Runnable callback) {
+        signal = callback;
+    }
+}

@@ -1,0 +1,58 @@
+package io.jangada.node.apply;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.core.model.Entry;
+import io.jangada.node.SnapshotPolicy;
+import java.util.concurrent.TimeUnit;
+
+/** Counts entries, bytes and time for a {@link SnapshotPolicy}. Only for the thread of the {@link Applier}. */
+final class SnapshotSchedule {
+    private volatile SnapshotPolicy policy = SnapshotPolicy.ON_REQUEST;
+    private long countedFrom;
+    private long bytes;
+    private boolean intervalRuns;
+    private long intervalStartNanos;
+    private long deadlineNanos = Long.MAX_VALUE;
+
+    /** Changes the policy. Thread-safe. */
+    void setPolicy(SnapshotPolicy value) {
+        policy = value;
+    }
+
+    void applied(Entry entry) {
+        bytes += entry.index() > countedFrom ? entry.weight() : 0;
+    }
+
+    /** Starts to count after this index. */
+    void restart(long index) {
+        countedFrom = index;
+        bytes = 0;
+        intervalRuns = false;
+        deadlineNanos = Long.MAX_VALUE;
+    }
+
+    /** Updates the deadline, and returns whether a snapshot of this index is due. */
+    boolean check(long index, Clock clock) {
+        SnapshotPolicy current = policy;
+        deadlineNanos = Long.MAX_VALUE;
+        if (index > countedFrom && !current.interval().isZero()) {
+            long nowNanos = clock.nanoTime();
+            if (!intervalRuns) {
+                intervalRuns = true;
+                intervalStartNanos = nowNanos;
+            }
+            // A limit, because the sum must not overflow.
+            long length = Math.min(TimeUnit.NANOSECONDS.convert(current.interval()), Long.MAX_VALUE / 4);
+            if (nowNanos - intervalStartNanos >= length) {
+                return true;
+            }
+            deadlineNanos = intervalStartNanos + length;
+        }
+        return index - countedFrom >= current.everyEntries() || bytes >= current.everyBytes();
+    }
+
+    /** Returns the end of the interval, or {@code Long.MAX_VALUE} if none runs or a snapshot is already due. */
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+}

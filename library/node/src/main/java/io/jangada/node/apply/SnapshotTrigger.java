@@ -1,0 +1,230 @@
+package io.jangada.node.apply;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.Witness;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipCodec;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.disk.NoSnapshots;
+import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RequestFuture;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when to take a snapshot: by policy or on request. Together with the state, a snapshot needs the values that
+ * this class tracks: the index, the term, and the membership that is committed at this index.
+ *
+ * <p>Only the thread of the {@link Applier} calls this, except for the thread-safe methods. A request that arrives
+ * while a snapshot is being written is kept, and served after it.
+ */
+public final class SnapshotTrigger {
+    private static final int MAX_REQUESTS = 1_024;
+
+    private final StateMachine<?> stateMachine;
+    private final SnapshotStore store;
+    private final SnapshotSchedule schedule = new SnapshotSchedule();
+    private final SnapshotWorker writer;
+    private final LogTail tail = new LogTail();
+    private final Object lock = new Object();
+    private final List<RequestFuture<SnapshotMeta>> requests = new ArrayList<>();
+
+    private long index;
+    private long term;
+    private MembershipAt membership;
+    /** The last index for which {@link #membership} is known. It is less than {@link #index} only after log damage. */
+    private long membershipKnownTo;
+    /** The index up to which a snapshot is due that leaves no entries in the log; 0 if there is none. */
+    private long compactTo;
+
+    public SnapshotTrigger(
+            StateMachine<?> stateMachine,
+            SnapshotStore store,
+            SnapshotPolicy policy,
+            SnapshotWorker writer,
+            MembershipAt startMembership,
+            StartState start) {
+        this.stateMachine = stateMachine;
+        this.store = store;
+        this.writer = writer;
+        this.membership = startMembership;
+        this.index = start.recovered().applied();
+        this.term = start.recovered().appliedTerm();
+        this.membershipKnownTo = start.intactTo();
+        SnapshotMeta newest = start.recovered().snapshot();
+        schedule.restart(newest == null ? 0 : newest.index());
+        setPolicy(policy);
+    }
+
+    /** Sets the callback that runs when a snapshot has been written, so that the next one can begin. */
+    void onWritten(Runnable callback) {
+        writer.onFinished(callback);
+    }
+
+    /** Requests a snapshot. All requests that arrive before it is begun share it. Thread-safe. */
+    RequestFuture<SnapshotMeta> request(Executor callbacks) {
+        RequestFuture<SnapshotMeta> future = new RequestFuture<>();
+        future.attach(callbacks, null);
+        synchronized (lock) {
+            if (requests.size() < MAX_REQUESTS) {
+                requests.add(future);
+                return future;
+            }
+        }
+        future.fail(RequestErrors.overloaded());
+        return future;
+    }
+
+    private List<RequestFuture<SnapshotMeta>> takeRequests() {
+        synchronized (lock) {
+            List<RequestFuture<SnapshotMeta>> all = List.copyOf(requests);
+            requests.clear();
+            return all;
+        }
+    }
+
+    private boolean isRequested() {
+        synchronized (lock) {
+            return !requests.isEmpty();
+        }
+    }
+
+    void applied(Entry entry) {
+        schedule.applied(entry);
+        tail.add(entry);
+        if (entry.index() <= index) {
+            return; // The state machine started with less than the protocol, and catches up.
+        }
+        index = entry.index();
+        term = entry.term();
+        updateMembership(entry);
+    }
+
+    /** Makes a snapshot due that removes the entries up to this index, because they are pieces of a backup. */
+    void compactSoon(long toIndex) {
+        compactTo = toIndex;
+    }
+
+    /** Returns the index of the last entry in the state. */
+    long index() {
+        return index;
+    }
+
+    /** Returns the last index for which the membership is known. */
+    long membershipKnownTo() {
+        return membershipKnownTo;
+    }
+
+    /** Updates the membership from a committed entry that the state machine had applied before the log was damaged. */
+    void reread(Entry entry) {
+        if (entry.index() == index && term > 0) {
+            StartState.requireSameTerm(new LogPosition(index, term), entry.term());
+        }
+        if (entry.index() <= index) {
+            updateMembership(entry);
+        }
+    }
+
+    private void updateMembership(Entry entry) {
+        if (entry.type() == EntryType.MEMBERSHIP && entry.index() > membershipKnownTo) {
+            membership = new MembershipAt(entry.index(), MembershipCodec.decode(entry.payload()));
+            membershipKnownTo = entry.index();
+        } else if (entry.index() == membershipKnownTo + 1) {
+            membershipKnownTo = entry.index();
+        }
+    }
+
+    /** Records that the state is that of this snapshot or of a later entry. */
+    void restored(SnapshotMeta snapshot) {
+        if (snapshot.index() >= index) {
+            index = snapshot.index();
+            term = snapshot.term();
+            membership = snapshot.membership();
+            membershipKnownTo = index;
+            schedule.restart(index);
+        } else if (snapshot.index() > membershipKnownTo) {
+            // The state machine has applied more than the snapshot contains, but the membership was lost with the log.
+            membership = snapshot.membership();
+            membershipKnownTo = snapshot.index();
+        }
+    }
+
+    /** Changes the policy. Thread-safe. */
+    void setPolicy(SnapshotPolicy policy) {
+        schedule.setPolicy(store instanceof NoSnapshots ? SnapshotPolicy.ON_REQUEST : policy);
+    }
+
+    /** Returns the time at which {@link #batchEnded} must be called even without new entries. */
+    long deadlineNanos() {
+        return schedule.deadlineNanos();
+    }
+
+    /** Takes a snapshot if one is due or requested. The state is that after the entry {@code appliedIndex}. */
+    void batchEnded(long appliedIndex, Clock clock) {
+        boolean due = (schedule.check(index, clock) || compactTo > 0) && term > 0;
+        if (appliedIndex < index || writer.isBusy() || !(due || isRequested())) {
+            return;
+        }
+        List<RequestFuture<SnapshotMeta>> waiting = takeRequests();
+        long largeBefore = Math.max(tail.largeBefore(), compactTo);
+        compactTo = 0;
+        Optional<SnapshotMeta> newest = store.newest();
+        if (stateMachine instanceof Witness) {
+            schedule.restart(index);
+            fail(waiting, "this node is a witness and has no state; use a full member", null);
+        } else if (newest.isPresent() && newest.get().index() >= index) {
+            schedule.restart(index);
+            waiting.forEach(future -> future.succeed(newest.get()));
+        } else if (index == 0 || term == 0) {
+            fail(waiting, "nothing has been applied yet", null);
+        } else if (membershipKnownTo < index || membership.membership().isNone()) {
+            fail(
+                    waiting,
+                    "a snapshot contains the membership, and this node has not received the entry with it yet; retry"
+                            + " when the node has caught up",
+                    null);
+        } else {
+            begin(waiting, largeBefore);
+        }
+    }
+
+    private void begin(List<RequestFuture<SnapshotMeta>> waiting, long largeBefore) {
+        // The count restarts with the attempt, so that the policy does not repeat a failed snapshot at once.
+        schedule.restart(index);
+        Optional<StateSnapshot> state;
+        try {
+            state = stateMachine.snapshot();
+        } catch (RuntimeException | Error e) {
+            fail(waiting, "StateMachine.snapshot threw an exception", e);
+            throw e;
+        }
+        if (state.isPresent()) {
+            writer.write(new SnapshotWorker.Job(index, term, membership, state.get(), largeBefore, waiting));
+        } else {
+            fail(waiting, "the state machine does not support snapshots; implement snapshot() and restore()", null);
+        }
+    }
+
+    private static void fail(List<RequestFuture<SnapshotMeta>> waiting, String why, @Nullable Throwable cause) {
+        waiting.forEach(future -> future.fail(new SnapshotFailedException(why, cause)));
+    }
+
+    /** Fails the waiting requests, because no more snapshots will be taken. Thread-safe. */
+    void failAll(Supplier<RaftException> why) {
+        takeRequests().forEach(future -> future.fail(why.get()));
+    }
+}

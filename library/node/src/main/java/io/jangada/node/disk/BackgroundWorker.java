@@ -1,0 +1,165 @@
+package io.jangada.node.disk;
+
+import io.jangada.api.NodeEvent;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.message.SnapshotOutcome;
+import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.Effects;
+import io.jangada.core.step.Event;
+import io.jangada.node.Worker;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.observe.Observers;
+import io.jangada.node.request.Inbox;
+import java.io.IOException;
+import java.util.List;
+import java.util.Queue;
+import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the I/O that would block the loop: reads old entries and pieces of snapshots for followers that lag behind, and
+ * stores pieces that arrive.
+ *
+ * <p>The protocol has at most one read for each follower in progress, so the queue stays short.
+ */
+public final class BackgroundWorker implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundWorker.class);
+    private static final byte[] EMPTY = new byte[0];
+
+    private final Storage storage;
+    private final SnapshotStore snapshots;
+    private final Inbox<?> inbox;
+    private final Observers observers;
+    private final Meters meters;
+    private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
+    private volatile Runnable signal = () -> {};
+    private volatile Runnable snapshotUnreadable = () -> {};
+
+    public BackgroundWorker(
+            Storage storage, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
+        this.storage = storage;
+        this.snapshots = snapshots;
+        this.inbox = inbox;
+        this.observers = observers;
+        this.meters = meters;
+    }
+
+    /** Sets the callback that runs, on this worker's thread, when the newest snapshot cannot be read for a follower. */
+    public void onSnapshotUnreadable(Runnable callback) {
+        snapshotUnreadable = callback;
+    }
+
+    /** Reads entries for a follower. If this fails, the node fails. */
+    public void load(Effects.Load request) {
+        submit(() -> {
+            try {
+                inbox.event(new Event.Loaded(
+                        request, storage.read(request.fromIndex(), request.toIndex(), request.maxBytes())));
+            } catch (IOException | RuntimeException | Error e) {
+                inbox.failed("the log could not be read from entry " + request.fromIndex(), e);
+            }
+        });
+    }
+
+    /**
+     * Reads entries for a member whose log is damaged. If this fails, the answer is empty: another member may have the
+     * entries, and this node does not need them now.
+     */
+    public void readForRepair(Effects.RepairRead read) {
+        submit(() -> {
+            List<Entry> entries = List.of();
+            try {
+                entries = storage.read(read.request().fromIndex(), read.toIndex(), read.maxBytes());
+            } catch (IOException | RuntimeException e) {
+                LOG.warn(
+                        "cannot read entry {} for node {}, whose log lacks it",
+                        read.request().fromIndex(),
+                        read.request().from(),
+                        e);
+            }
+            inbox.event(new Event.ReadForRepair(read, entries));
+        });
+    }
+
+    /**
+     * Reads a piece of a snapshot for a follower. If this fails, the piece is empty, which means that the snapshot does
+     * not exist, and a new one is taken.
+     */
+    public void readChunk(Effects.ReadChunk request) {
+        submit(() -> {
+            byte[] chunk = EMPTY;
+            try {
+                chunk = snapshots.read(request.snapshot(), request.offset(), request.maxBytes());
+                long sentBytes = request.offset() + chunk.length;
+                meters.each(listener -> listener.snapshotSending(
+                        request.peer().value(), sentBytes, request.snapshot().sizeBytes()));
+            } catch (IOException | RuntimeException e) {
+                LOG.warn(
+                        "cannot read the snapshot at index {} for node {} from offset {}; taking a new one",
+                        request.snapshot().index(),
+                        request.peer(),
+                        request.offset(),
+                        e);
+                observers.publish(
+                        new NodeEvent.SnapshotFailed(request.snapshot().index(), request.peer(), String.valueOf(e)));
+                snapshotUnreadable.run();
+            }
+            inbox.event(new Event.ChunkRead(request, chunk));
+        });
+    }
+
+    /** Stores a piece of a snapshot from a leader. The pieces are stored in order of arrival. */
+    public void stageChunk(SnapshotRequest piece, boolean witness) {
+        submit(() -> {
+            SnapshotStore.Staged staged;
+            try {
+                staged = witness ? WitnessSnapshots.stage(snapshots, piece) : snapshots.stage(piece);
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("cannot store a piece of a snapshot from node {}: {}", piece.from(), piece, e);
+                staged = new SnapshotStore.Staged(SnapshotOutcome.REJECTED, 0);
+            }
+            reportStaged(piece, staged);
+            inbox.event(new Event.ChunkStaged(piece, staged.outcome(), staged.nextOffset()));
+        });
+    }
+
+    private void reportStaged(SnapshotRequest piece, SnapshotStore.Staged staged) {
+        SnapshotMeta snapshot = piece.snapshot();
+        if (staged.outcome() == SnapshotOutcome.REJECTED) {
+            observers.publish(new NodeEvent.SnapshotFailed(
+                    snapshot.index(), piece.from(), "this node could not store the snapshot; see its log"));
+            return;
+        }
+        meters.each(listener -> listener.snapshotReceiving(staged.nextOffset(), snapshot.sizeBytes()));
+        if (staged.outcome() == SnapshotOutcome.INSTALLED) {
+            observers.publish(new NodeEvent.SnapshotReceived(piece.from(), snapshot));
+        }
+    }
+
+    private void submit(Runnable task) {
+        queue.add(task);
+        signal.run();
+    }
+
+    @Override
+    public long runOnce(long nowNanos) {
+        for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
+            task.run();
+        }
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public String roleName() {
+        return "background";
+    }
+
+    @Override
+    public void onWork(Runnable callback) {
+        signal = callback;
+    }
+}

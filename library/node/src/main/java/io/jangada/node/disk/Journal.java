@@ -1,0 +1,163 @@
+package io.jangada.node.disk;
+
+import io.jangada.api.StorageSpace;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.SpaceLevel;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.node.Worker;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.observe.WriteTimer;
+import io.jangada.node.request.Inbox;
+import java.io.IOException;
+import java.util.Queue;
+import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The only writer of the log. Each step writes all batches that have queued up since the last one and makes them
+ * durable with a single sync (group commit).
+ *
+ * <p>It also writes {@link Checkpoints}, and measures the free disk space: at most every 100 ms while it writes, once a
+ * second otherwise.
+ *
+ * <p>A failed write or sync is final. The journal reports it and writes nothing more, because after a failed fsync the
+ * kernel may have discarded the data, and a second fsync could succeed without it.
+ */
+public final class Journal implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
+    private static final long SPACE_INTERVAL_BUSY_NANOS = 100_000_000;
+    private static final long SPACE_INTERVAL_IDLE_NANOS = 1_000_000_000;
+
+    private final Storage storage;
+    private final Inbox<?> inbox;
+    private final WriteTimer timer;
+    private final Checkpoints checkpoints;
+    private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(1024);
+    private volatile Runnable signal = () -> {};
+    private volatile @Nullable Runnable whenSpaceIsLow;
+    private boolean failed;
+    private StorageSpace space = StorageSpace.UNLIMITED;
+    private boolean measured;
+    private long measuredAtNanos;
+
+    public Journal(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
+        this.storage = storage;
+        this.inbox = inbox;
+        this.timer = new WriteTimer(meters);
+        this.checkpoints = new Checkpoints(storage, clock);
+    }
+
+    /**
+     * Ends the measurements of an idle journal while it has ample space. The caller requests them with {@link #wake}.
+     *
+     * @param whenLow runs when the space becomes low
+     */
+    public void measureOnRequest(Runnable whenLow) {
+        whenSpaceIsLow = whenLow;
+    }
+
+    /** Makes the worker run a step. Thread-safe. */
+    public void wake() {
+        signal.run();
+    }
+
+    /** Queues a batch. Called by the loop. The core's limit for uncommitted bytes bounds the queue. */
+    public void submit(WriteBatch batch) {
+        queue.add(batch);
+        signal.run();
+    }
+
+    /** Records that the log is committed up to this index. Called by the loop. */
+    public void committed(long index) {
+        if (checkpoints.committed(index)) {
+            signal.run();
+        }
+    }
+
+    /** Returns whether {@link #writeLastCheckpoint} has anything to write. Call it after the last step. */
+    public boolean needsLastCheckpoint() {
+        return !failed && checkpoints.isOutstanding();
+    }
+
+    /** Writes the outstanding checkpoint after the last step. Batches that are still queued are not written. */
+    public void writeLastCheckpoint() {
+        // A queued reset replaces the entry that the storage has at the commit index.
+        WriteBatch queued = queue.poll();
+        while (queued != null && queued.base() == null) {
+            queued = queue.poll();
+        }
+        long committed = queued == null ? checkpoints.commitIndex() : 0;
+        try {
+            checkpoints.writeAndSync(committed, 0);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("cannot write the last checkpoint of the log. No entry is lost; check the disk", e);
+        }
+    }
+
+    @Override
+    public long runOnce(long nowNanos) {
+        if (failed) {
+            queue.clear();
+            return Long.MAX_VALUE;
+        }
+        try {
+            long committed = checkpoints.commitIndex();
+            long last = 0;
+            for (WriteBatch batch = queue.poll(); batch != null; batch = queue.poll()) {
+                timer.writing(batch);
+                storage.write(batch);
+                last = batch.sequence();
+            }
+            if (last > 0) {
+                checkpoints.beforeSync(committed, nowNanos);
+                timer.syncing();
+                storage.sync();
+                timer.synced();
+                inbox.persisted(last);
+                checkpoints.plan();
+            } else {
+                checkpoints.whileIdle(committed, nowNanos);
+            }
+            return Math.min(measureSpace(nowNanos), checkpoints.deadlineNanos());
+        } catch (IOException | RuntimeException | Error e) {
+            failed = true;
+            inbox.failed(
+                    "the log could not be written, so this node acknowledges nothing more. Check the disk, then restart"
+                            + " the node",
+                    e);
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /** Returns the time of the next measurement. A storage without limits is measured only once. */
+    private long measureSpace(long nowNanos) {
+        Runnable whenLow = whenSpaceIsLow;
+        if (!measured || (!space.isUnlimited() && nowNanos - measuredAtNanos >= SPACE_INTERVAL_BUSY_NANOS)) {
+            StorageSpace previous = space;
+            space = storage.space();
+            measured = true;
+            measuredAtNanos = nowNanos;
+            if (!space.equals(previous)) {
+                inbox.space(space);
+            }
+            if (whenLow != null && previous.level() == SpaceLevel.AMPLE && space.level() != SpaceLevel.AMPLE) {
+                whenLow.run();
+            }
+        }
+        boolean onRequest = whenLow != null && space.level() == SpaceLevel.AMPLE;
+        return space.isUnlimited() || onRequest ? Long.MAX_VALUE : measuredAtNanos + SPACE_INTERVAL_IDLE_NANOS;
+    }
+
+    @Override
+    public String roleName() {
+        return "journal";
+    }
+
+    @Override
+    public void onWork(Runnable callback) {
+        signal = callback;
+    }
+}

@@ -1,0 +1,227 @@
+package io.jangada.node.disk;
+
+import io.jangada.api.NodeEvent;
+import io.jangada.api.StateFile;
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.Event;
+import io.jangada.node.Worker;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.observe.Observers;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.RequestFuture;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes snapshots to the store, one at a time, while the node keeps working. If a snapshot fails, the node continues:
+ * the log still has all entries.
+ */
+public final class SnapshotWorker implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
+
+    /** A state to write, and the requests that wait for the snapshot. */
+    public record Job(
+            long index,
+            long term,
+            MembershipAt membership,
+            StateSnapshot state,
+            long largeBefore,
+            List<RequestFuture<SnapshotMeta>> requests) {}
+
+    private final SnapshotStore store;
+    private final Inbox<?> inbox;
+    private final Observers observers;
+    private final Meters meters;
+    private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
+    private volatile boolean abandoned;
+    private volatile Runnable signal = () -> {};
+    private volatile Runnable finished = () -> {};
+
+    public SnapshotWorker(SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters) {
+        this.store = store;
+        this.inbox = inbox;
+        this.observers = observers;
+        this.meters = meters;
+    }
+
+    /** Sets the callback that runs, on this worker's thread, when the next job can begin. */
+    public void onFinished(Runnable callback) {
+        finished = callback;
+    }
+
+    public boolean isBusy() {
+        return job.get() != null;
+    }
+
+    /** Begins a job. Called by the thread that applies commands, while this worker is not busy. */
+    public void write(Job next) {
+        job.set(next);
+        signal.run();
+    }
+
+    /** Makes the current job fail at the next byte, because the node is being closed. Thread-safe. */
+    public void abandon() {
+        abandoned = true;
+    }
+
+    @Override
+    public long runOnce(long nowNanos) {
+        Job current = job.get();
+        if (current != null) {
+            long startNanos = System.nanoTime();
+            try {
+                SnapshotMeta taken;
+                try (StateSnapshot state = new AbandonableState(current.state())) {
+                    taken = store.take(current.index(), current.term(), current.membership(), state);
+                }
+                LOG.info("took a snapshot at index {} of {} bytes", taken.index(), taken.sizeBytes());
+                inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
+                long nanos = System.nanoTime() - startNanos;
+                observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
+                meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));
+                current.requests().forEach(future -> future.succeed(taken));
+            } catch (IOException | RuntimeException | Error e) {
+                if (abandoned) {
+                    LOG.info("stopped the snapshot at index {}: {}", current.index(), e.getMessage());
+                } else {
+                    LOG.warn(
+                            "could not take a snapshot at index {}; the log keeps its entries until one succeeds",
+                            current.index(),
+                            e);
+                    observers.publish(new NodeEvent.SnapshotFailed(current.index(), NodeId.NONE, String.valueOf(e)));
+                }
+                fail(current, new SnapshotFailedException("the snapshot could not be written: " + e.getMessage(), e));
+            }
+            job.set(null);
+            finished.run();
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private static void fail(Job job, RaftException why) {
+        job.requests().forEach(future -> future.fail(why));
+    }
+
+    /** Fails the requests of the current job, whose disk or state blocks while the node is closed. Thread-safe. */
+    public void failRequests(Supplier<RaftException> why) {
+        Job current = job.get();
+        if (current != null) {
+            fail(current, why.get());
+        }
+    }
+
+    /** Fails a job that was not begun and closes its state. Called after the worker's thread has ended. */
+    public void failAll(Supplier<RaftException> why) {
+        Job left = job.getAndSet(null);
+        if (left != null) {
+            fail(left, why.get());
+            try {
+                left.state().close();
+            } catch (RuntimeException e) {
+                LOG.warn("closing the state of a snapshot that was not written failed", e);
+            }
+        }
+    }
+
+    @Override
+    public String roleName() {
+        return "snapshot";
+    }
+
+    @Override
+    public void onWork(Runnable callback) {
+        signal = callback;
+    }
+
+    /** A state whose reading fails after {@link #abandon}: closing the node must not wait for a large state. */
+    private final class AbandonableState implements StateSnapshot {
+        private final StateSnapshot state;
+
+        AbandonableState(StateSnapshot state) {
+            this.state = state;
+        }
+
+        @Override
+        public List<StateFile> files() throws IOException {
+            requireNotAbandoned();
+            return state.files().stream()
+                    .map(file -> (StateFile) new AbandonableFile(file))
+                    .toList();
+        }
+
+        private void requireNotAbandoned() throws IOException {
+            if (abandoned) {
+                throw new IOException("the node is being closed");
+            }
+        }
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            state.writeTo(new FilterOutputStream(out) {
+                @Override
+                public void write(int value) throws IOException {
+                    requireNotAbandoned();
+                    out.write(value);
+                }
+
+                @Override
+                public void write(byte[] bytes, int from, int length) throws IOException {
+                    requireNotAbandoned();
+                    out.write(bytes, from, length);
+                }
+            });
+        }
+
+        @Override
+        public void close() {
+            state.close();
+        }
+
+        private final class AbandonableFile implements StateFile {
+            private final StateFile file;
+
+            AbandonableFile(StateFile file) {
+                this.file = file;
+            }
+
+            @Override
+            public String name() {
+                return file.name();
+            }
+
+            @Override
+            public long sizeBytes() throws IOException {
+                requireNotAbandoned();
+                return file.sizeBytes();
+            }
+
+            @Override
+            public InputStream open() throws IOException {
+                requireNotAbandoned();
+                return file.open();
+            }
+
+            @Override
+            public Optional<Path> path() {
+                return file.path();
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.jangada.node.host;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.message.GroupRow;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The row of one group, and the members whose hosts report the same term and leader. Only for the thread of the loop,
+ * except for the methods that are marked as thread-safe.
+ */
+final class GroupContacts {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupContacts.class);
+
+    private final GroupId group;
+    private final HostedGroups groups;
+    private final HostHeartbeats heartbeats;
+    private final Set<NodeId> inContact = new HashSet<>();
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    private volatile @Nullable GroupRow row;
+    private volatile Membership membership = Membership.NONE;
+    private List<NodeId> members = List.of();
+    /** The latest identity that was committed. It stays valid if the node falls back to a membership without one. */
+    private long committedIdentity;
+
+    private boolean anyWaiting;
+
+    GroupContacts(GroupId group, HostedGroups groups, HostHeartbeats heartbeats) {
+        this.group = group;
+        this.groups = groups;
+        this.heartbeats = heartbeats;
+    }
+
+    /** Returns null while the node does not run. Thread-safe. */
+    @Nullable
+    GroupRow row() {
+        return row;
+    }
+
+    /** Removes the row until the next {@link #publish}. Thread-safe. */
+    void withdraw() {
+        if (row != null) {
+            row = null;
+            groups.rowChanged();
+        }
+    }
+
+    /** Updates the row and the members. Returns whether one of them has changed. */
+    boolean publish(RaftStatus status) {
+        Membership current = status.currentMembership();
+        boolean otherMembers = !Objects.equals(current, membership);
+        if (otherMembers) {
+            membership = current;
+            // A removed node gets no heartbeats, so it must not count those of the hosts.
+            members = current.isMember(status.self()) ? current.members() : List.of();
+            inContact.retainAll(members);
+        }
+        long identity = current.identity() != 0 ? current.identity() : committedIdentity;
+        if (status.membership().index() <= status.commitIndex()) {
+            committedIdentity = identity;
+        }
+        boolean committed = committedIdentity != 0 && committedIdentity == identity;
+        GroupRow next = new GroupRow(identity, committed, status.term(), status.leader());
+        if (next.equals(row)) {
+            return otherMembers;
+        }
+        row = next;
+        inContact.clear();
+        groups.rowChanged();
+        return true;
+    }
+
+    /** Passes each member with contact and the time of the contact to the action. */
+    void refresh(ObjLongConsumer<NodeId> action) {
+        GroupRow own = row;
+        anyWaiting = false;
+        for (NodeId member : members) {
+            PeerHost host = heartbeats.peer(member);
+            if (own == null || host == null) {
+                continue;
+            }
+            GroupRow other = host.row(group);
+            boolean agrees = other != null && own.hasSameLeader(other);
+            anyWaiting |= other != null && !agrees && !own.isForeign(other);
+            if (agrees) {
+                inContact.add(member);
+            }
+            // The end of a contact wakes the loop, so that contact has lasted until the latest heartbeat.
+            if (agrees || inContact.remove(member)) {
+                action.accept(member, host.heardAtNanos());
+            }
+        }
+    }
+
+    /**
+     * Returns whether a sender can be in this group. The leader of an unrelated group with the same id would replace
+     * the log, so a sender that is not a member must first report the same identity. Thread-safe.
+     */
+    boolean accepts(NodeId sender) {
+        Membership current = membership;
+        PeerHost host = heartbeats.peer(sender);
+        GroupRow other = host == null ? null : host.row(group);
+        boolean member = current.identity() == 0 || current.isMember(sender);
+        if (other == null || other.identity() == 0) {
+            return member;
+        }
+        GroupRow own = row;
+        boolean foreign = member ? own != null && own.isForeign(other) : other.identity() != current.identity();
+        if (foreign && warned.compareAndSet(false, true)) {
+            LOG.warn(
+                    "group {} ignores node {}: that node has another group with this id, because one of the two was"
+                            + " started alone or with other peers. Remove the wrong group from its host",
+                    group,
+                    sender);
+        }
+        return !foreign;
+    }
+
+    boolean has(NodeId member) {
+        return inContact.contains(member);
+    }
+
+    /** Returns whether a member runs but has another term or leader. It needs heartbeats of the group. */
+    boolean anyWaiting() {
+        return anyWaiting;
+    }
+
+    /** Returns the time of the latest heartbeat of the leader's host, if that host confirms the leader. Thread-safe. */
+    OptionalLong leaderHeardAtNanos() {
+        GroupRow own = row;
+        PeerHost host = own == null ? null : heartbeats.peer(own.leader());
+        if (own == null || host == null) {
+            return OptionalLong.empty();
+        }
+        GroupRow other = host.row(group);
+        return other != null && own.hasSameLeader(other) ? OptionalLong.of(host.heardAtNanos()) : OptionalLong.empty();
+    }
+}

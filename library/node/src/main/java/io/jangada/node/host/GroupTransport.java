@@ -1,0 +1,119 @@
+package io.jangada.node.host;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.Raft;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.FoundingQuery;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.loop.LoopMeter;
+import io.jangada.node.loop.LoopReports;
+import io.jangada.node.loop.LoopTimers;
+import io.jangada.node.request.Inbox;
+import java.util.Set;
+
+/**
+ * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
+ * same id.
+ */
+public final class GroupTransport implements Transport {
+    private final GroupId id;
+    private final Transport transport;
+    private final HostedGroups groups;
+    private final HostMembers members;
+    private final GroupContacts contacts;
+
+    public GroupTransport(
+            GroupId id, Transport transport, HostedGroups groups, HostHeartbeats heartbeats, HostMembers members) {
+        this.id = id;
+        this.transport = transport;
+        this.groups = groups;
+        this.members = members;
+        this.contacts = new GroupContacts(id, groups, heartbeats);
+    }
+
+    /** Returns the timers for the event loop of this group. */
+    public LoopTimers timersFor(Raft raft, Inbox<?> inbox, Journal journal, LoopReports reports, LoopMeter meter) {
+        journal.measureOnRequest(groups::spaceIsLow);
+        HostedLoop hosted = new HostedLoop(raft, contacts, inbox, journal, reports, meter);
+        groups.add(id, hosted);
+        contacts.publish(raft.status());
+        return hosted;
+    }
+
+    @Override
+    public void register(GroupId group, MessageReceiver receiver) {
+        transport.register(id, new MessageReceiver() {
+            @Override
+            public void receive(Message message) {
+                // A node that is about to found the group must get an answer, especially if it is not a member.
+                boolean founds = ExtensionCodec.decode(message) instanceof FoundingQuery;
+                if (founds || contacts.accepts(message.from())) {
+                    receiver.receive(message);
+                }
+            }
+
+            @Override
+            public void peerConnected(NodeId peer, long incarnation) {
+                receiver.peerConnected(peer, incarnation);
+            }
+
+            @Override
+            public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
+                receiver.peerConnected(peer, incarnation, readsIdentity);
+            }
+
+            @Override
+            public void peerReadsWitnesses(NodeId peer, boolean reads) {
+                receiver.peerReadsWitnesses(peer, reads);
+            }
+
+            @Override
+            public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+                receiver.peerConnected(peer, incarnation, features);
+            }
+
+            @Override
+            public void peerRefused(NodeId peer) {
+                receiver.peerRefused(peer);
+            }
+
+            @Override
+            public void peerDisowned(NodeId peer) {
+                receiver.peerDisowned(peer);
+            }
+
+            @Override
+            public void peerKnowsGroup(NodeId peer, boolean knows) {
+                receiver.peerKnowsGroup(peer, knows);
+            }
+
+            @Override
+            public void notSent(Message message) {
+                receiver.notSent(message);
+            }
+        });
+    }
+
+    @Override
+    public void send(GroupId group, Message message) {
+        transport.send(id, message);
+    }
+
+    @Override
+    public void members(GroupId group, Membership membership) {
+        members.update(id, membership);
+    }
+
+    @Override
+    public void close() {
+        groups.remove(id);
+        members.update(id, Membership.NONE);
+        transport.unregister(id);
+    }
+}

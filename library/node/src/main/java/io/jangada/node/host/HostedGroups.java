@@ -1,0 +1,100 @@
+package io.jangada.node.host;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.message.GroupRow;
+import io.jangada.node.Worker;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The running groups of a host. As a worker, it does their periodic checks in one pass each second, so that an idle
+ * group needs no timer. Thread-safe.
+ */
+public final class HostedGroups implements Worker {
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
+    private final AtomicBoolean changed = new AtomicBoolean();
+    private final AtomicBoolean spaceLow = new AtomicBoolean();
+    private volatile long nextNanos;
+    private long passes;
+
+    public HostedGroups(long nowNanos) {
+        nextNanos = nowNanos;
+    }
+
+    void add(GroupId group, HostedLoop loop) {
+        loops.put(group, loop);
+    }
+
+    void remove(GroupId group) {
+        loops.remove(group);
+        rowChanged();
+    }
+
+    void wake(GroupId group) {
+        HostedLoop loop = loops.get(group);
+        if (loop != null) {
+            loop.wake();
+        }
+    }
+
+    void rowChanged() {
+        changed.set(true);
+    }
+
+    /** Returns whether {@link #table} has changed since the previous call. */
+    boolean takeChange() {
+        return changed.getAndSet(false);
+    }
+
+    Map<Long, GroupRow> table() {
+        Map<Long, GroupRow> table = new HashMap<>();
+        loops.forEach((group, loop) -> {
+            GroupRow row = loop.row();
+            if (row != null) {
+                table.put(group.value(), row);
+            }
+        });
+        return table;
+    }
+
+    /** Makes all groups measure their free space, because one of them has too little. */
+    void spaceIsLow() {
+        spaceLow.set(true);
+    }
+
+    /** Returns whether the threads of the event loops make progress. This worker runs on them. */
+    boolean loopsRun(long nowNanos) {
+        return nowNanos - nextNanos < BLOCKED_NANOS;
+    }
+
+    @Override
+    public long runOnce(long nowNanos) {
+        if (nowNanos - nextNanos >= 0) {
+            nextNanos = nowNanos + INTERVAL_NANOS;
+            boolean all = spaceLow.getAndSet(false);
+            // The groups usually share a disk, so they take turns to measure it.
+            long turn = passes++ % Math.max(1, loops.size());
+            for (HostedLoop loop : loops.values()) {
+                loop.check();
+                if (all || turn-- == 0) {
+                    loop.measureSpace();
+                }
+            }
+        }
+        return nextNanos;
+    }
+
+    @Override
+    public String roleName() {
+        return "groups";
+    }
+
+    @Override
+    public void onWork(Runnable signal) {}
+}

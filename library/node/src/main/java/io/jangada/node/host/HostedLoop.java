@@ -1,0 +1,138 @@
+package io.jangada.node.host;
+
+import io.jangada.core.Raft;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.message.GroupRow;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.loop.LoopMeter;
+import io.jangada.node.loop.LoopReports;
+import io.jangada.node.loop.LoopTimers;
+import io.jangada.node.request.Inbox;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timers of a node with a {@link io.jangada.node.SharedTransport}. While the group is idle, the loop runs only if a
+ * request or a message arrives, or if another host changes its row or becomes silent.
+ *
+ * <p>This class only omits ticks and delays timeouts. The safety of the protocol depends on neither.
+ */
+final class HostedLoop extends LoopTimers {
+    /** An idle leader still sends a round at this interval, for changes that no row shows. */
+    private static final long ROUND_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final GroupContacts contacts;
+    private final Inbox<?> inbox;
+    private final Journal journal;
+    private final LoopReports reports;
+    private final LoopMeter meter;
+    private final ObjLongConsumer<NodeId> onContact = this::contact;
+
+    private boolean idle;
+    private long turns;
+    /** The number of the turn that runs; 0 between turns. */
+    private volatile long runningTurn;
+
+    private long checkedTurn;
+
+    HostedLoop(
+            Raft raft, GroupContacts contacts, Inbox<?> inbox, Journal journal, LoopReports reports, LoopMeter meter) {
+        super(raft);
+        this.contacts = contacts;
+        this.inbox = inbox;
+        this.journal = journal;
+        this.reports = reports;
+        this.meter = meter;
+    }
+
+    @Override
+    public void turnStarts() {
+        runningTurn = ++turns;
+        contacts.refresh(onContact);
+    }
+
+    private void contact(NodeId member, long atNanos) {
+        raft.contact(member, atNanos);
+        GroupRow own = contacts.row();
+        if (own != null && member.equals(own.leader())) {
+            reports.leaderContact(atNanos);
+        }
+    }
+
+    @Override
+    public boolean isTickDue(RaftStatus status, long nowNanos) {
+        if (contacts.publish(status)) {
+            contacts.refresh(onContact);
+        }
+        long overdueNanos = nowNanos - raft.nextDeadline();
+        if (status.leads()) {
+            idle = overdueNanos >= 0
+                    && overdueNanos < ROUND_INTERVAL_NANOS
+                    && raft.checkIdle(contacts::has, nowNanos)
+                    && !contacts.anyWaiting();
+        } else {
+            idle = raft.checkIdle(contacts::has, nowNanos);
+        }
+        return overdueNanos >= 0 && !idle;
+    }
+
+    @Override
+    public long turnEnded(RaftStatus status) {
+        runningTurn = 0;
+        if (contacts.publish(status) || !idle) {
+            return raft.nextDeadline();
+        }
+        return Math.min(
+                meter.deadlineNanos(), status.leads() ? raft.nextDeadline() + ROUND_INTERVAL_NANOS : Long.MAX_VALUE);
+    }
+
+    @Override
+    public long beforeWaiting(long nowNanos) {
+        long next = checkCalls(nowNanos);
+        return hasCalls() ? next : Long.MAX_VALUE;
+    }
+
+    @Override
+    public void stopped() {
+        runningTurn = 0;
+        contacts.withdraw();
+    }
+
+    @Override
+    public OptionalLong leaderHeardAtNanos() {
+        return contacts.leaderHeardAtNanos();
+    }
+
+    /** Returns null while the node does not run. Thread-safe. */
+    @Nullable
+    GroupRow row() {
+        return contacts.row();
+    }
+
+    /** Makes the loop run a turn. Thread-safe. */
+    void wake() {
+        inbox.wake();
+    }
+
+    /** Makes the journal measure the free space. Thread-safe. */
+    void measureSpace() {
+        journal.wake();
+    }
+
+    /** Looks for a blocked loop and for blocked user code. Only for the thread of {@link HostedGroups}. */
+    void check() {
+        long turn = runningTurn;
+        boolean blocked = turn != 0 && turn == checkedTurn;
+        checkedTurn = turn;
+        if (blocked) {
+            // Otherwise the heartbeats of the host would keep a leader that does no work.
+            contacts.withdraw();
+        }
+        if (blocked || hasCalls()) {
+            wake();
+        }
+    }
+}

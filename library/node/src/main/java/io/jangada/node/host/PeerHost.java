@@ -1,0 +1,98 @@
+package io.jangada.node.host;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.message.GroupRow;
+import io.jangada.core.message.HostHeartbeat;
+import io.jangada.core.model.NodeId;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Another host, as its heartbeats describe it. A late heartbeat can bring an outdated table; the acknowledgement then
+ * makes the host send the current one again. Thread-safe.
+ */
+final class PeerHost {
+    /** After a pause of this process, the heartbeats that wait in the socket get this many intervals to arrive. */
+    private static final int MIN_MISSED = 3;
+
+    private final Consumer<GroupId> changed;
+    /** Empty while the host is silent. */
+    private volatile Map<Long, GroupRow> table = Map.of();
+
+    private volatile long heardAtNanos;
+    private long version;
+    private long acknowledged;
+    private int missed;
+    /** True if a heartbeat has arrived since the last one was sent. */
+    private boolean answers;
+    /** True if such a heartbeat had a table or an unknown version. */
+    private boolean awaitsAnswer;
+
+    /** @param changed gets each group whose row has changed */
+    PeerHost(Consumer<GroupId> changed) {
+        this.changed = changed;
+    }
+
+    /** Returns null if the host is silent or does not run the group. */
+    @Nullable
+    GroupRow row(GroupId group) {
+        return table.get(group.value());
+    }
+
+    long heardAtNanos() {
+        return heardAtNanos;
+    }
+
+    synchronized void received(HostHeartbeat heartbeat, long nowNanos) {
+        answers = true;
+        acknowledged = heartbeat.acknowledged();
+        Map<Long, GroupRow> sent = heartbeat.table();
+        awaitsAnswer |= sent != null || heartbeat.version() != version;
+        if (sent != null || heartbeat.version() == version) {
+            heardAtNanos = nowNanos;
+            missed = 0;
+        }
+        if (sent != null && heartbeat.version() != version) {
+            replace(heartbeat.version(), sent);
+        }
+    }
+
+    /** Discards the table if the host is silent. Called once for each heartbeat interval. */
+    synchronized void expire(long timeoutNanos, long nowNanos) {
+        if (version != 0 && ++missed >= MIN_MISSED && nowNanos - heardAtNanos >= timeoutNanos) {
+            replace(0, Map.of());
+        }
+    }
+
+    synchronized boolean awaitsAnswer() {
+        return awaitsAnswer;
+    }
+
+    synchronized boolean isSilent() {
+        return version == 0;
+    }
+
+    private void replace(long newVersion, Map<Long, GroupRow> next) {
+        Map<Long, GroupRow> previous = table;
+        version = newVersion;
+        table = next;
+        next.forEach((group, row) -> {
+            if (!row.equals(previous.get(group))) {
+                changed.accept(new GroupId(group));
+            }
+        });
+        previous.keySet().stream()
+                .filter(group -> !next.containsKey(group))
+                .map(GroupId::new)
+                .forEach(changed);
+    }
+
+    /** Returns the next heartbeat for this host. A silent host gets no table, because it may never answer. */
+    synchronized HostHeartbeat next(NodeId self, NodeId host, long ownVersion, Map<Long, GroupRow> ownTable) {
+        boolean needsTable = (answers || version != 0) && acknowledged != ownVersion;
+        answers = false;
+        awaitsAnswer = false;
+        return new HostHeartbeat(self, host, ownVersion, version, needsTable ? ownTable : null);
+    }
+}

@@ -1,0 +1,210 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.Raft;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.Effects;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.disk.BackgroundWorker;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.request.CommandStages;
+import io.jangada.node.request.OpenRequests;
+import io.jangada.node.request.Request;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the effects of each step of the core: sends messages, and passes work to the workers. */
+public final class EffectExecutor<R> {
+    private static final Logger LOG = LoggerFactory.getLogger(EffectExecutor.class);
+    private static final long APPLY_BYTES = 4 << 20;
+    private static final long MAX_QUEUED_BYTES = 32 << 20;
+    private static final long MAX_QUEUED_ENTRIES = 10_000;
+
+    private final GroupId group;
+    private final Raft raft;
+    private final Transport transport;
+    private final Journal journal;
+    private final Applier<R> applier;
+    private final BackgroundWorker background;
+    private final OpenRequests<R> requests;
+    private final DeferredMessages deferred;
+    private final CommandStages stages;
+
+    /** The applied index of the core at the start. The applier reaches it without this class. */
+    private final long startIndex;
+    /** The last index that has been passed to the applier. */
+    private volatile long passedToApplier;
+
+    private boolean identityIsUncommitted;
+
+    public EffectExecutor(
+            GroupId group,
+            Raft raft,
+            Transport transport,
+            Journal journal,
+            Applier<R> applier,
+            BackgroundWorker background,
+            OpenRequests<R> requests,
+            Meters meters) {
+        this.group = group;
+        this.raft = raft;
+        this.transport = transport;
+        this.journal = journal;
+        this.applier = applier;
+        this.background = background;
+        this.requests = requests;
+        this.stages = new CommandStages(meters);
+        this.deferred = new DeferredMessages(this::send);
+        this.startIndex = raft.status().commitIndex();
+        this.passedToApplier = startIndex;
+    }
+
+    /** Passes a message to the transport, which gets only base messages. The protocol tolerates duplicates. */
+    void send(Message message) {
+        transport.send(group, ExtensionCodec.encode(message));
+    }
+
+    /**
+     * Returns the number of committed entries that the state machine has not applied. Those in the snapshot of the
+     * start do not count: the node would reject its first commands while it restores even a small state. Thread-safe.
+     */
+    long unapplied() {
+        return passedToApplier - Math.max(startIndex, applier.appliedIndex());
+    }
+
+    void execute(Effects effects, long nowNanos) {
+        WriteBatch write = effects.write();
+        if (write != null) {
+            journal.submit(write);
+        }
+        for (var message : effects.messages()) {
+            send(message);
+        }
+        for (var promise : effects.promises()) {
+            deferred.add(promise);
+        }
+        for (var position : effects.appended()) {
+            requests.proposals().appended(position, passedToApplier);
+            requests.changes().appended(position);
+        }
+        SnapshotMeta install = effects.install();
+        if (install != null && install.index() > passedToApplier) {
+            install(install);
+        }
+        if (effects.applyTo() > passedToApplier) {
+            passToApplier(effects.applyTo());
+        }
+        passToBackground(effects);
+        answerRequests(effects, nowNanos);
+        for (String warning : effects.warnings()) {
+            LOG.warn("node {}: {}", raft.status().self(), warning);
+        }
+        if (effects.membership() != null || (identityIsUncommitted && effects.applyTo() > 0)) {
+            connectToMembers();
+        }
+    }
+
+    private void passToBackground(Effects effects) {
+        for (var load : effects.loads()) {
+            background.load(load);
+        }
+        for (var read : effects.repairReads()) {
+            background.readForRepair(read);
+        }
+        for (var chunk : effects.readChunks()) {
+            background.readChunk(chunk);
+        }
+        for (var chunk : effects.stageChunks()) {
+            background.stageChunk(chunk, applier.isWitness());
+        }
+    }
+
+    private void answerRequests(Effects effects, long nowNanos) {
+        for (var ready : effects.readReady()) {
+            requests.reads().confirmed(ready);
+        }
+        passReachedRequests();
+        for (var refused : effects.refused()) {
+            requests.refused(refused, nowNanos);
+        }
+        for (var refused : effects.changesRefused()) {
+            requests.changes().refused(refused, nowNanos);
+        }
+        for (var ended : effects.transfersEnded()) {
+            requests.transfers().ended(ended, raft.status());
+        }
+    }
+
+    /** Passes the members to the transport. */
+    public void connectToMembers() {
+        Membership members = raft.knownMembership();
+        identityIsUncommitted =
+                members.identity() != raft.status().currentMembership().identity();
+        if (!members.isNone()) {
+            transport.members(group, members);
+        }
+    }
+
+    /** Passes the reads whose index is committed, and the finished membership changes, to the applier. */
+    void passReachedRequests() {
+        for (Request.Read<?> read = requests.reads().takeReached(passedToApplier);
+                read != null;
+                read = requests.reads().takeReached(passedToApplier)) {
+            applier.read(read);
+        }
+        if (requests.changes().awaits(passedToApplier)) {
+            requests.changes()
+                    .committed(
+                            raft.membershipAt(passedToApplier),
+                            passedToApplier,
+                            raft.status().term())
+                    .forEach(applier::read);
+        }
+    }
+
+    private void install(SnapshotMeta snapshot) {
+        requests.proposals().coveredBySnapshot(snapshot.index());
+        applier.install(snapshot);
+        passedToApplier = snapshot.index();
+    }
+
+    private void passToApplier(long toIndex) {
+        List<Request.Propose<R>> proposals = new ArrayList<>();
+        for (long index = passedToApplier + 1;
+                index <= toIndex && requests.proposals().anyAppended();
+                index++) {
+            Request.Propose<R> proposal = requests.proposals().takeAt(index);
+            if (proposal != null) {
+                proposals.add(proposal);
+            }
+        }
+        stages.committed(proposals);
+        // If the state machine lags far behind, it reads the entries from the disk, so that they do not fill the
+        // memory.
+        boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || applier.entryBytes() > MAX_QUEUED_BYTES;
+        List<Entry> entries = lagging ? List.of() : raft.entries(passedToApplier + 1, toIndex, APPLY_BYTES);
+        applier.commit(toIndex, entries, proposals);
+        raft.entriesTaken(toIndex);
+        journal.committed(toIndex);
+        passedToApplier = toIndex;
+    }
+
+    /** Sends the messages that waited for these writes. */
+    void persisted(long sequence) {
+        deferred.persisted(sequence);
+    }
+
+    /** Drops the messages that wait for the disk, because the node has failed. */
+    void abandon() {
+        deferred.clear();
+    }
+}

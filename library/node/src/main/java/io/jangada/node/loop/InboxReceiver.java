@@ -1,0 +1,61 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.step.Event;
+import io.jangada.node.request.Inbox;
+import java.util.Set;
+
+/** Passes the calls of the transport to the inbox of a node, and decodes extension messages. */
+public record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
+    @Override
+    public void receive(Message message) {
+        inbox.receive(ExtensionCodec.decode(message));
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation) {
+        peerConnected(peer, incarnation, false);
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
+        inbox.connected(peer, incarnation, readsIdentity);
+    }
+
+    @Override
+    public void peerReadsWitnesses(NodeId peer, boolean reads) {
+        inbox.event(new Event.PeerVersion(peer, reads));
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+        inbox.event(new Event.PeerFeatures(peer, features));
+        inbox.connected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
+    }
+
+    @Override
+    public void peerRefused(NodeId peer) {
+        inbox.event(new Event.PeerRefused(peer, false));
+    }
+
+    @Override
+    public void peerDisowned(NodeId peer) {
+        inbox.event(new Event.PeerRefused(peer, true));
+    }
+
+    @Override
+    public void peerKnowsGroup(NodeId peer, boolean knows) {
+        inbox.event(new Event.PeerKnowsGroup(peer, knows));
+    }
+
+    @Override
+    public void notSent(Message message) {
+        if (Redelivery.isRequestOrAnswer(ExtensionCodec.decode(message))) {
+            inbox.notSent(message);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.ResultAt;
+import io.jangada.api.spi.Clock;
+import io.jangada.core.model.LogPosition;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.request.AppendListeners;
+import io.jangada.node.request.Failure;
+import io.jangada.node.request.GroupOperation;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.Request;
+import io.jangada.node.request.RequestArguments;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RestoreRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Queues the requests of clients for the loop, on the thread of the caller. Rejects them at once if the node is closed
+ * or overloaded. Thread-safe.
+ *
+ * @param <R> the result of a command
+ */
+public final class InboxWriter<R> {
+    private final CurrentConfig config;
+    private final Inbox<R> inbox;
+    private final CommandAdmission admission;
+    private final NodeLoop<R> loop;
+    private final Applier<R> applier;
+    private final NodeLifecycle<R> lifecycle;
+    private final Executor callbacks;
+    private final AppendListeners appendListeners;
+    private final Clock clock;
+
+    public InboxWriter(
+            CurrentConfig config,
+            Inbox<R> inbox,
+            CommandAdmission admission,
+            NodeLoop<R> loop,
+            Applier<R> applier,
+            NodeLifecycle<R> lifecycle,
+            Executor callbacks,
+            AppendListeners appendListeners,
+            Clock clock) {
+        this.config = config;
+        this.inbox = inbox;
+        this.admission = admission;
+        this.loop = loop;
+        this.applier = applier;
+        this.lifecycle = lifecycle;
+        this.callbacks = callbacks;
+        this.appendListeners = appendListeners;
+        this.clock = clock;
+    }
+
+    /** Queues a copy of a command. */
+    public CompletableFuture<R> propose(
+            byte[] command, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
+        return isRejected(command) ? rejection(command) : submit(command.clone(), appended, timeout).future;
+    }
+
+    /** Queues a command whose array becomes part of this node's log. Do not modify the array after this call. */
+    public CompletableFuture<R> proposeOwned(byte[] command, Duration timeout) {
+        return isRejected(command) ? rejection(command) : submit(command, null, timeout).future;
+    }
+
+    public CompletableFuture<ResultAt<R>> proposeForPosition(byte[] command) {
+        return isRejected(command)
+                ? rejection(command)
+                : submit(command.clone(), null, config.requestTimeout()).resultAt();
+    }
+
+    private boolean isTooLarge(byte[] command) {
+        return command.length > config.raft().limits().maxCommandBytes();
+    }
+
+    private boolean isRejected(byte[] command) {
+        return isTooLarge(command) || isOverloaded();
+    }
+
+    private boolean isOverloaded() {
+        // A failed or closed node reports that instead, because a retry cannot succeed.
+        return lifecycle.isRunning() && loop.failure() == null && admission.rejects();
+    }
+
+    private <T> CompletableFuture<T> rejection(byte[] command) {
+        int maxBytes = config.raft().limits().maxCommandBytes();
+        return CompletableFuture.failedFuture(
+                isTooLarge(command) ? RequestErrors.tooLarge(command, maxBytes) : RequestErrors.overloaded());
+    }
+
+    private Request.Propose<R> submit(
+            byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
+        Request.Propose<R> proposal = proposal(owned, appended, timeout, clock.nanoTime());
+        submit(proposal, () -> inbox.offer(proposal));
+        return proposal;
+    }
+
+    private Request.Propose<R> proposal(
+            byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout, long nowNanos) {
+        Request.Propose<R> proposal =
+                new Request.Propose<>(owned, appended, nowNanos + RequestArguments.nanos(timeout), appendListeners);
+        proposal.createdAtNanos = nowNanos;
+        return proposal;
+    }
+
+    public List<CompletableFuture<R>> proposeAll(List<byte[]> all) {
+        if (all.size() > config.inboxCapacity()) {
+            throw new IllegalArgumentException("commands has " + all.size() + " elements; a batch can have at most "
+                    + config.inboxCapacity() + ". Split it");
+        }
+        long nowNanos = clock.nanoTime();
+        List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
+        List<Request.Propose<R>> batch = new ArrayList<>(all.size());
+        boolean overloaded = isOverloaded();
+        for (byte[] command : all) {
+            if (overloaded || isTooLarge(command)) {
+                futures.add(rejection(command));
+            } else {
+                Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);
+                futures.add(next.future);
+                batch.add(next);
+            }
+        }
+        submit(batch);
+        return futures;
+    }
+
+    /** Submits commands through one place in the queue. */
+    private void submit(List<Request.Propose<R>> batch) {
+        if (lifecycle.isClosed()) {
+            batch.forEach(command -> command.fail(RequestErrors.closed()));
+            return;
+        }
+        batch.forEach(this::attach);
+        if (inbox.offerBatch(batch)) {
+            lifecycle.requestQueued();
+        } else {
+            batch.forEach(command -> command.future.completeExceptionally(RequestErrors.overloaded()));
+        }
+    }
+
+    public void read(Request.Read<?> read) {
+        boolean local = read.level() instanceof ReadLevel.Local && !applier.isWitness();
+        submit(read, () -> local ? readLocally(read) : inbox.offer(read));
+    }
+
+    public void barrier(Request.Read<?> read) {
+        submit(read, () -> inbox.offerBarrier(read));
+    }
+
+    public void operation(GroupOperation operation) {
+        submit(operation, () -> inbox.offer(operation));
+    }
+
+    public void restore(RestoreRequest restore) {
+        restore.future.attach(callbacks, applier.calls());
+        inbox.restores().submit(restore);
+        inbox.wake();
+        lifecycle.requestQueued();
+    }
+
+    /** Passes a read directly to the applier, because a local read does not need the protocol. */
+    private boolean readLocally(Request.Read<?> read) {
+        if (applier.waitingReads() >= config.raft().limits().maxPendingReads()) {
+            return false;
+        }
+        Failure failure = loop.failure();
+        if (failure != null) {
+            read.fail(failure.toException());
+        } else {
+            applier.read(read);
+        }
+        return true;
+    }
+
+    /** Submits a request through a queue that returns false if it is full. */
+    private void submit(Request request, BooleanSupplier queue) {
+        if (lifecycle.isClosed()) {
+            request.fail(RequestErrors.closed());
+            return;
+        }
+        attach(request);
+        if (queue.getAsBoolean()) {
+            lifecycle.requestQueued();
+        } else {
+            request.future().completeExceptionally(RequestErrors.overloaded());
+        }
+    }
+
+    private void attach(Request request) {
+        // The applier does not complete operations, so user code on its thread may wait for them.
+        boolean completedByApplier = !(request instanceof GroupOperation);
+        request.future().attach(callbacks, completedByApplier ? applier.calls() : null);
+    }
+}

@@ -1,0 +1,184 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.DiskStatus;
+import io.jangada.api.NodeEvent;
+import io.jangada.api.NodeStatus.Health;
+import io.jangada.core.Raft;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Timing;
+import io.jangada.core.message.Message;
+import io.jangada.core.message.SnapshotOutcome;
+import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.VoteRequest;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerProgress;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.observe.DamageReporter;
+import io.jangada.node.observe.MemberContacts;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.observe.Observers;
+import io.jangada.node.observe.PublishedProgress;
+import io.jangada.node.request.RequestErrors;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports what the event loop sees to the log, to the observers, and to the methods of the node that return its state.
+ * A part of the {@link NodeLoop}; only its thread uses this, except for the methods that are marked as thread-safe.
+ */
+public final class LoopReports {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopReports.class);
+
+    private final Observers observers;
+    private final Meters meters;
+    private final DamageReporter damage;
+    private final PublishedProgress progress;
+    private final MemberContacts contacts;
+    private boolean removed;
+    private boolean rejected;
+    private Health health = Health.RUNNING;
+    private volatile boolean heardFromLeader;
+    /** The time of the last message of a leader, or of the start. */
+    private volatile long leaderHeardAtNanos;
+
+    public LoopReports(NodeConfig config, Observers observers, Meters meters) {
+        this.observers = observers;
+        this.meters = meters;
+        this.leaderHeardAtNanos = meters.nanoTime();
+        this.damage = new DamageReporter(config.raft().self());
+        this.progress = new PublishedProgress(config.raft().timing().heartbeatIntervalNanos());
+        this.contacts = new MemberContacts(observers, config.raft().timing().electionTimeoutMinNanos());
+    }
+
+    void setTiming(Timing timing) {
+        progress.setIntervalNanos(timing.heartbeatIntervalNanos());
+        contacts.setLimitNanos(timing.electionTimeoutMinNanos());
+    }
+
+    /** Records a message after the step that has handled it. */
+    void received(Message message, RaftStatus status, long nowNanos) {
+        boolean current = message.term() == status.term();
+        if (current && message.from().equals(status.leader())) {
+            leaderHeard(nowNanos);
+        }
+        if (message instanceof VoteRequest) {
+            observers.publish(new NodeEvent.VoteRequested(message.from(), status.term()));
+        } else if (message instanceof SnapshotResponse response && current && status.leads()) {
+            answered(response);
+        }
+    }
+
+    private void answered(SnapshotResponse response) {
+        if (response.outcome() == SnapshotOutcome.INSTALLED) {
+            observers.publish(new NodeEvent.SnapshotSent(response.from(), response.snapshotIndex()));
+        } else if (response.outcome() == SnapshotOutcome.REJECTED) {
+            observers.publish(new NodeEvent.SnapshotFailed(
+                    response.snapshotIndex(), response.from(), "the member could not store the snapshot"));
+        }
+    }
+
+    /** Records a heartbeat of the leader's host. */
+    public void leaderContact(long atNanos) {
+        leaderHeard(Math.max(leaderHeardAtNanos, atNanos));
+    }
+
+    private void leaderHeard(long nowNanos) {
+        leaderHeardAtNanos = nowNanos;
+        if (!heardFromLeader) {
+            heardFromLeader = true;
+        }
+    }
+
+    /** Returns the age of the last message of a leader or its host. Thread-safe. */
+    Optional<Duration> sinceLeaderContact(boolean leads, OptionalLong hostHeardAtNanos, long nowNanos) {
+        if (leads) {
+            return Optional.of(Duration.ZERO);
+        }
+        long heardAtNanos = Math.max(leaderHeardAtNanos, hostHeardAtNanos.orElse(Long.MIN_VALUE));
+        return heardFromLeader ? Optional.of(Duration.ofNanos(Math.max(0, nowNanos - heardAtNanos))) : Optional.empty();
+    }
+
+    /** Returns the latest progress of the other members. Thread-safe. */
+    List<PeerProgress> progress() {
+        return progress.latest();
+    }
+
+    /** Reports the changes of a step. */
+    void statusChanged(RaftStatus previous, RaftStatus current, boolean nowRemoved) {
+        long term = current.term();
+        if (term != previous.term()) {
+            observers.publish(new NodeEvent.TermChanged(term));
+        }
+        if (current.role() != previous.role()) {
+            observers.publish(new NodeEvent.RoleChanged(current.role(), previous.role(), term));
+            meters.each(listener -> listener.roleChanged(current.role(), term));
+        }
+        boolean sameLeader = current.leader().equals(previous.leader());
+        if (!sameLeader || (term != previous.term() && !current.leader().isNone())) {
+            leaderChanged(current.leader(), term);
+        }
+        if (!current.membership().equals(previous.membership())) {
+            observers.publish(new NodeEvent.MembershipChanged(current.membership(), previous.membership()));
+        }
+        if (nowRemoved != removed) {
+            removed = nowRemoved;
+            if (removed) {
+                reportRemoval(current);
+            }
+        }
+    }
+
+    /** Logs that a peer has begun to reject this node, and returns whether that is so. */
+    boolean isNewlyRejected(NodeId self, NodeId rejectedBy) {
+        boolean begins = !rejected && !rejectedBy.isNone();
+        rejected = !rejectedBy.isNone();
+        if (begins) {
+            LOG.error("{}", RequestErrors.rejected(self, rejectedBy));
+        }
+        return begins;
+    }
+
+    private void leaderChanged(NodeId leader, long term) {
+        observers.publish(new NodeEvent.LeaderChanged(leader, term));
+        if (!leader.isNone()) {
+            long nanos = meters.nanoTime() - leaderHeardAtNanos;
+            meters.each(listener -> listener.leaderFound(term, nanos));
+        }
+    }
+
+    private void reportRemoval(RaftStatus current) {
+        LOG.warn(
+                "node {} was removed from its group, and rejects all requests. The last members that it knows are {}."
+                        + " Stop this node; to add the machine again, delete its data folder and give it a new node id",
+                current.self(),
+                RequestErrors.otherMembers(current));
+        observers.publish(new NodeEvent.Removed(current.membership()));
+    }
+
+    void diskChanged(DiskStatus disk) {
+        observers.publish(new NodeEvent.DiskChanged(disk));
+    }
+
+    /** Reports the end of the node, once for each state of health. */
+    void healthChanged(Health current, @Nullable Throwable failure) {
+        if (current != health) {
+            health = current;
+            observers.publish(new NodeEvent.HealthChanged(current, failure));
+        }
+    }
+
+    void turnEnded(Raft raft, RaftStatus status, long nowNanos) {
+        damage.observe(status.damage(), nowNanos);
+        if (status.leads()) {
+            leaderHeard(nowNanos);
+        }
+        if (progress.update(raft, status.leads(), nowNanos)) {
+            contacts.observe(progress.latest(), nowNanos);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.jangada.node.loop;
+
+import io.jangada.core.Raft;
+import io.jangada.core.RaftStatus;
+import io.jangada.node.apply.CallWatchdog;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the core ticks and the watchdog runs. A part of the {@link NodeLoop}; only its thread uses this, except
+ * for the methods that are marked as thread-safe.
+ */
+public class LoopTimers {
+    public final Raft raft;
+    private volatile @Nullable CallWatchdog watchdog;
+
+    public LoopTimers(Raft raft) {
+        this.raft = raft;
+    }
+
+    /** Sets the watchdog. Thread-safe. */
+    final void watchCalls(CallWatchdog calls) {
+        watchdog = calls;
+    }
+
+    /** Runs the watchdog if it is due. Returns the time of its next check. */
+    public final long checkCalls(long nowNanos) {
+        CallWatchdog calls = watchdog;
+        return calls == null ? Long.MAX_VALUE : calls.check(nowNanos);
+    }
+
+    /** Returns whether user code runs that the watchdog must observe. Thread-safe. */
+    public final boolean hasCalls() {
+        CallWatchdog calls = watchdog;
+        return calls != null && calls.hasCalls();
+    }
+
+    public void turnStarts() {}
+
+    public boolean isTickDue(RaftStatus status, long nowNanos) {
+        return raft.nextDeadline() - nowNanos <= 0;
+    }
+
+    /** Returns the time of the next turn that the core needs. */
+    public long turnEnded(RaftStatus status) {
+        return raft.nextDeadline();
+    }
+
+    /** Runs the watchdog before the loop waits. Returns the time of the next turn that the watchdog needs. */
+    public long beforeWaiting(long nowNanos) {
+        return checkCalls(nowNanos);
+    }
+
+    /** Called when the node has failed or is closed. Thread-safe. */
+    public void stopped() {}
+
+    /** Returns the time of a contact with the leader that the loop may not have seen. Thread-safe. */
+    public OptionalLong leaderHeardAtNanos() {
+        return OptionalLong.empty();
+    }
+}

@@ -1,0 +1,174 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.Worker;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.CallWatchdog;
+import io.jangada.node.disk.BackgroundWorker;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.observe.LogProviderCheck;
+import io.jangada.node.request.AppendListeners;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.thread.ExecutorRunner;
+import io.jangada.node.thread.SharedThreads;
+import io.jangada.node.thread.WorkerRunner;
+import io.jangada.node.thread.WorkerThread;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Starts and stops the threads of a node, and fails the requests that arrive too late. Thread-safe. */
+public final class NodeLifecycle<R> {
+    private final NodeId self;
+    private final NodeLoop<R> loop;
+    private final Journal journal;
+    private final Applier<R> applier;
+    private final BackgroundWorker background;
+    private final SnapshotWorker snapshots;
+    private final CallbackExecutor callbacks;
+    private final AppendListeners appendListeners;
+    private final Clock clock;
+
+    /** The runners in the order of {@link #workers}; empty until the node has threads. */
+    private volatile Map<Worker, WorkerRunner> runners = Map.of();
+
+    private volatile boolean closed;
+    private volatile boolean stopped;
+    private volatile boolean portsInUse;
+
+    public NodeLifecycle(
+            NodeId self,
+            NodeLoop<R> loop,
+            Journal journal,
+            Applier<R> applier,
+            BackgroundWorker background,
+            SnapshotWorker snapshots,
+            CallbackExecutor callbacks,
+            AppendListeners appendListeners,
+            Clock clock) {
+        this.self = self;
+        this.loop = loop;
+        this.journal = journal;
+        this.applier = applier;
+        this.background = background;
+        this.snapshots = snapshots;
+        this.callbacks = callbacks;
+        this.appendListeners = appendListeners;
+        this.clock = clock;
+    }
+
+    public List<Worker> workers() {
+        return List.of(loop, journal, applier, background, snapshots);
+    }
+
+    /**
+     * Starts a thread for each worker.
+     *
+     * @param loopExecutor runs the loop instead of a thread; may be null
+     */
+    public void startThreads(@Nullable ScheduledExecutorService loopExecutor) {
+        String name = "jangada-" + self + "-";
+        start(
+                () -> callbacks.start(name + "callbacks"),
+                worker -> worker == loop && loopExecutor != null
+                        ? new ExecutorRunner(worker, clock, loopExecutor)
+                        : new WorkerThread(worker, clock, name + worker.roleName()));
+    }
+
+    public void startOn(SharedThreads pool) {
+        start(() -> callbacks.startOn(pool.callbacks()), worker -> pool.runnerFor(worker, kindOf(worker), clock));
+    }
+
+    private SharedThreads.Kind kindOf(Worker worker) {
+        if (worker == loop) {
+            return SharedThreads.Kind.LOOP;
+        }
+        if (worker == applier) {
+            return SharedThreads.Kind.USER;
+        }
+        return worker == journal ? SharedThreads.Kind.DISK : SharedThreads.Kind.SLOW;
+    }
+
+    private synchronized void start(Runnable startCallbacks, Function<Worker, WorkerRunner> runnerFor) {
+        if (closed || !runners.isEmpty()) {
+            throw new IllegalStateException(
+                    "node " + self + " has already been started or closed; assemble a new node to start again");
+        }
+        LogProviderCheck.warnOnce();
+        startCallbacks.run();
+        applier.calls().clearInterrupts();
+        loop.watchCalls(new CallWatchdog(self, applier, callbacks, appendListeners, clock.nanoTime()));
+        Map<Worker, WorkerRunner> created = new LinkedHashMap<>();
+        workers().forEach(worker -> created.put(worker, runnerFor.apply(worker)));
+        runners = created;
+        created.values().forEach(WorkerRunner::start);
+    }
+
+    /** Returns whether the node has been started and is not closed. */
+    boolean isRunning() {
+        return !closed && !runners.isEmpty();
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Returns whether a worker of this closed node still uses the ports, because a disk hangs. */
+    public boolean portsInUse() {
+        return portsInUse;
+    }
+
+    /** Stops the threads and fails all open requests, within this limit. */
+    public void close(Duration limit) {
+        // Check this before taking the monitor, because the thread that holds it waits for the threads of the node.
+        if (callbacks.isCurrent() || runners.values().stream().anyMatch(WorkerRunner::isCurrent)) {
+            throw new IllegalStateException(
+                    "close() cannot be called in a callback, because it waits for the threads of the"
+                            + " node, and this is one of them; call it on another thread");
+        }
+        stop(limit);
+    }
+
+    private synchronized void stop(Duration limit) {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        Shutdown<R> shutdown = new Shutdown<>(self, loop, journal, applier, snapshots, callbacks, limit);
+        shutdown.stop(runners);
+        portsInUse = shutdown.portsInUse();
+        stopped = true;
+        failOpenRequests();
+        shutdown.awaitCallbacks();
+    }
+
+    /**
+     * Fails a request that was queued while the node stopped. Each thread that queues a request calls this afterwards,
+     * because no worker may have seen the request.
+     */
+    public void requestQueued() {
+        if (stopped) {
+            failOpenRequests();
+        }
+    }
+
+    private synchronized void failOpenRequests() {
+        loop.closed();
+        if (runners.values().stream().allMatch(runner -> runner.thread() == null)) {
+            applier.failAll(RequestErrors::closed);
+            snapshots.failAll(RequestErrors::closed);
+        } else {
+            applier.failBlockedRequests();
+            applier.failSnapshotRequests();
+            snapshots.failRequests(RequestErrors::closed);
+        }
+        appendListeners.close();
+    }
+}

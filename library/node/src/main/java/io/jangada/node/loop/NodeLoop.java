@@ -1,0 +1,361 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.NodeStatus;
+import io.jangada.api.NodeStatus.Health;
+import io.jangada.api.StorageSpace;
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.spi.Clock;
+import io.jangada.core.Raft;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.model.PeerProgress;
+import io.jangada.core.step.Effects;
+import io.jangada.core.step.Event;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.Worker;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.CallWatchdog;
+import io.jangada.node.observe.DiskHealth;
+import io.jangada.node.observe.PublishedStatus;
+import io.jangada.node.request.Failure;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.OpenRequests;
+import io.jangada.node.request.RequestErrors;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The event loop of a node: feeds messages, reports and requests to the core, and has the effects carried out.
+ *
+ * <p>Each step gets the time that the clock shows <em>after</em> its input was taken from the inbox, because the
+ * process can be paused at any point. With an older time, a heartbeat would seem to have arrived before it was sent,
+ * and this node could vote while the leader still has a lease.
+ *
+ * <p>Never blocks, and owns no thread: the simulator runs the same class.
+ */
+public final class NodeLoop<R> implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
+    private static final int MESSAGES_PER_TURN = 256;
+    private static final Event TICK = new Event.Tick();
+
+    private final Raft raft;
+    private final Inbox<R> inbox;
+    private final OpenRequests<R> requests;
+    private final EffectExecutor<R> executor;
+    private final Applier<R> applier;
+    private final LoopReports reports;
+    private final LoopMeter meter;
+    private final LoopTimers timers;
+    private final Clock clock;
+    private final DiskHealth disk;
+    private final PublishedStatus status;
+    private final RequestSubmitter<R> submitter;
+    private final Redelivery<R> redelivery;
+    private final RestoreDriver restores;
+    private final TimeEntries times;
+    private final Effects effects = new Effects();
+    private volatile @Nullable Failure failure;
+    /** The status after the latest step. */
+    private RaftStatus raftStatus;
+
+    public NodeLoop(
+            NodeConfig config,
+            Raft raft,
+            Inbox<R> inbox,
+            OpenRequests<R> requests,
+            EffectExecutor<R> executor,
+            Applier<R> applier,
+            LoopReports reports,
+            LoopMeter meter,
+            LoopTimers timers,
+            Executor callbacks,
+            Clock clock) {
+        this.raft = raft;
+        this.inbox = inbox;
+        this.requests = requests;
+        this.executor = executor;
+        this.applier = applier;
+        this.reports = reports;
+        this.meter = meter;
+        this.timers = timers;
+        this.clock = clock;
+        this.raftStatus = raft.status();
+        this.disk = new DiskHealth(raftStatus.self());
+        this.status = new PublishedStatus(statusOf(Health.RUNNING), applier::appliedIndex, disk::status, callbacks);
+        this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
+        this.redelivery = new Redelivery<>(this, submitter, requests, executor, clock);
+        this.restores = new RestoreDriver(config, this, applier, inbox);
+        this.times = new TimeEntries(this, applier, clock);
+    }
+
+    private NodeStatus statusOf(Health health) {
+        Failure why = failure;
+        Throwable cause = why == null ? null : why.cause();
+        return new NodeStatus(
+                health, raftStatus, applier.appliedIndex(), cause, disk.status(), raft.isRemoved(), raft.rejectedBy());
+    }
+
+    /** Returns the status after the latest step, with its listeners. Thread-safe. */
+    public PublishedStatus status() {
+        return status;
+    }
+
+    /** Returns the reason why this node has failed, or null if it has not. Thread-safe. */
+    public @Nullable Failure failure() {
+        return failure;
+    }
+
+    /** See {@code PublishedProgress}. Thread-safe. */
+    public List<PeerProgress> progress() {
+        return reports.progress();
+    }
+
+    /** Returns the age of the last message of a leader. Thread-safe. */
+    public Optional<Duration> sinceLeaderContact() {
+        return reports.sinceLeaderContact(
+                status.current().raft().leads(), timers.leaderHeardAtNanos(), clock.nanoTime());
+    }
+
+    /** See {@link Raft#membersWithout}. Only for the thread of the loop. */
+    List<NodeId> membersWithout(PeerFeature feature) {
+        return raft.membersWithout(feature);
+    }
+
+    /** Returns the protocol's part of the status. Only for the thread of the loop. */
+    RaftStatus raftStatus() {
+        return raftStatus;
+    }
+
+    /**
+     * Returns why this node is outside its group and rejects all requests, or null. Only for the thread of the loop.
+     */
+    @Nullable
+    String whyExcluded() {
+        if (raft.isRemoved()) {
+            return RequestErrors.removed(raftStatus);
+        }
+        NodeId peer = raft.rejectedBy();
+        return peer.isNone() ? null : RequestErrors.rejected(raftStatus.self(), peer);
+    }
+
+    /** Makes this loop run the checks of a watchdog. Only a node with threads of its own needs one. */
+    void watchCalls(CallWatchdog calls) {
+        timers.watchCalls(calls);
+    }
+
+    @Override
+    public long runOnce(long nowNanos) {
+        long dueNanos = Long.MAX_VALUE;
+        if (failure == null) {
+            try {
+                dueNanos = turn();
+            } catch (RuntimeException | Error e) {
+                fail(
+                        "the protocol violated one of its invariants. This is a bug in Jangada: please report it with"
+                                + " this log",
+                        e);
+            }
+        }
+        Failure why = failure;
+        if (why != null) {
+            rejectEverything(why);
+            return timers.checkCalls(clock.nanoTime());
+        }
+        long endNanos = clock.nanoTime();
+        meter.turnEnded(raftStatus, reports.progress(), nowNanos, endNanos);
+        long deadline = Math.min(timers.turnEnded(raftStatus), requests.nextDeadline(endNanos));
+        deadline = Math.min(deadline, Math.min(dueNanos, inbox.batching().deadlineNanos()));
+        return inbox.isEmpty() ? Math.min(deadline, timers.beforeWaiting(endNanos)) : nowNanos;
+    }
+
+    /** Returns the time at which the timers need the next turn. */
+    private long turn() {
+        timers.turnStarts();
+        takeReports();
+        takeMessages();
+        if (failure == null) {
+            // Before the commands, so that those which follow the call of a restore are rejected.
+            restores.run(clock.nanoTime());
+        }
+        submitter.takeAll();
+        if (failure == null) {
+            // Reads that need no round of heartbeats are ready without a step.
+            executor.passReachedRequests();
+        }
+        if (timers.isTickDue(raftStatus, clock.nanoTime())) {
+            step(TICK);
+        }
+        long nowNanos = clock.nanoTime();
+        submitter.submit(requests.expire(raftStatus, nowNanos));
+        submitter.releaseBarriers();
+        reports.turnEnded(raft, raftStatus, nowNanos);
+        if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
+            publishDiskStatus();
+        }
+        return Math.min(times.run(nowNanos), restores.deadlineNanos(nowNanos));
+    }
+
+    private void takeReports() {
+        for (Inbox.Report report = inbox.pollReport(); report != null && failure == null; report = inbox.pollReport()) {
+            if (report instanceof Inbox.Persisted persisted) {
+                // The core comes first: it may have to count its own vote before a message that depends on it is sent.
+                step(new Event.Persisted(persisted.sequence()));
+                if (failure == null) {
+                    executor.persisted(persisted.sequence());
+                }
+            } else if (report instanceof Inbox.CoreEvent event) {
+                step(event.event());
+            } else if (report instanceof Inbox.Space measured) {
+                spaceMeasured(measured.space());
+            } else if (report instanceof Inbox.Failed failed) {
+                fail(failed.what(), failed.cause());
+            } else if (report instanceof Inbox.Reconfigured changed) {
+                configure(changed.config());
+            } else if (report instanceof Inbox.ReplaceBy replacement) {
+                StateReplacement.run(replacement.stored(), this);
+            } else if (report instanceof Inbox.Connected connected) {
+                redelivery.connected(connected.peer());
+            } else if (report instanceof Inbox.NotSent notSent) {
+                redelivery.notSent(notSent.message());
+            }
+        }
+    }
+
+    private void configure(NodeConfig config) {
+        requests.configure(config);
+        reports.setTiming(config.raft().timing());
+        step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
+        // After the step, so that a snapshot of the new policy is compacted with the new limits.
+        applier.setSnapshotPolicy(config.snapshots());
+    }
+
+    private void spaceMeasured(StorageSpace space) {
+        if (disk.spaceMeasured(space)) {
+            step(new Event.Space(space.level(), space.isFull()));
+            if (failure == null) {
+                publishDiskStatus();
+            }
+        }
+    }
+
+    private void publishDiskStatus() {
+        status.update(statusOf(Health.RUNNING));
+        reports.diskChanged(disk.status());
+    }
+
+    private void takeMessages() {
+        Message message = inbox.pollMessage();
+        for (int taken = 0;
+                message != null && failure == null;
+                message = ++taken < MESSAGES_PER_TURN ? inbox.pollMessage() : null) {
+            long nowNanos = clock.nanoTime();
+            raft.receive(message, nowNanos, effects);
+            carryOut(nowNanos);
+            meter.messageHandled(message, nowNanos);
+            reports.received(message, raftStatus, nowNanos);
+        }
+    }
+
+    /** Runs a step of the core with this event, unless the node has failed. Only for the thread of the loop. */
+    void step(Event event) {
+        if (failure == null) {
+            long nowNanos = clock.nanoTime();
+            raft.step(event, nowNanos, effects);
+            carryOut(nowNanos);
+        }
+    }
+
+    private void carryOut(long nowNanos) {
+        String stop = effects.stop();
+        if (stop != null) {
+            // Carry out nothing of this step: its messages may depend on state that the node must not use.
+            effects.clear();
+            fail(stop, new IllegalStateException(stop));
+            return;
+        }
+        executor.execute(effects, nowNanos);
+        effects.clear();
+        statusChanged(raft.status());
+    }
+
+    private void statusChanged(RaftStatus current) {
+        RaftStatus previous = raftStatus;
+        boolean leadershipChanged = current.term() != previous.term()
+                || current.role() != previous.role()
+                || !current.leader().equals(previous.leader());
+        raftStatus = current;
+        status.update(statusOf(Health.RUNNING));
+        if (leadershipChanged) {
+            LOG.info(
+                    "node {} is {} in term {}, leader {}",
+                    current.self(),
+                    current.role(),
+                    current.term(),
+                    current.leader());
+        }
+        reports.statusChanged(previous, current, raft.isRemoved());
+        if (reports.isNewlyRejected(current.self(), raft.rejectedBy())) {
+            String why = RequestErrors.rejected(current.self(), raft.rejectedBy());
+            requests.failAll(() -> new NotLeaderException(why));
+        }
+        if (leadershipChanged) {
+            submitter.submit(requests.leadershipChanged(current));
+        }
+    }
+
+    private void fail(String what, Throwable cause) {
+        if (failure != null) {
+            return;
+        }
+        failure = new Failure(what, cause);
+        status.update(statusOf(Health.FAILED));
+        LOG.error(
+                "node {} has FAILED in term {} and takes no further part in its group: {}",
+                raftStatus.self(),
+                raftStatus.term(),
+                what,
+                cause);
+        executor.abandon();
+        reports.healthChanged(Health.FAILED, cause);
+    }
+
+    private void rejectEverything(Failure why) {
+        failRequests(why::toException);
+        while (inbox.pollReport() != null || inbox.pollMessage() != null) {
+            // A failed node ignores them.
+        }
+    }
+
+    /** Fails all requests, because the node is closed. Called after the thread of the loop has ended. */
+    void closed() {
+        status.update(statusOf(Health.CLOSED));
+        reports.healthChanged(Health.CLOSED, null);
+        failRequests(RequestErrors::closed);
+    }
+
+    private void failRequests(Supplier<RaftException> notSubmitted) {
+        timers.stopped();
+        requests.failAll(notSubmitted);
+        restores.fail(notSubmitted);
+        submitter.failAll(notSubmitted);
+    }
+
+    @Override
+    public String roleName() {
+        return "loop";
+    }
+
+    @Override
+    public void onWork(Runnable callback) {
+        inbox.onWork(callback);
+    }
+}

@@ -1,0 +1,260 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.StorageSpace;
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.api.spi.Clock;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.SpaceLevel;
+import io.jangada.core.step.Event;
+import io.jangada.core.step.Proposal;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.observe.DiskHealth;
+import io.jangada.node.request.GroupOperation;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.OpenBarriers;
+import io.jangada.node.request.OpenRequests;
+import io.jangada.node.request.Request;
+import io.jangada.node.request.RequestErrors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the requests of clients from the inbox, rejects those that cannot succeed, and submits the others to the core.
+ * A part of the {@link NodeLoop}; only its thread uses this.
+ */
+final class RequestSubmitter<R> {
+    private static final int REQUESTS_PER_TURN = 4096;
+    private static final Event ABORT = new Event.AbortTransfer();
+
+    private final NodeConfig config;
+    private final NodeLoop<R> loop;
+    private final Inbox<R> inbox;
+    private final OpenRequests<R> requests;
+    private final EffectExecutor<R> executor;
+    private final Applier<R> applier;
+    private final DiskHealth disk;
+    private final LoopMeter meter;
+    private final Clock clock;
+
+    RequestSubmitter(
+            NodeConfig config,
+            NodeLoop<R> loop,
+            Inbox<R> inbox,
+            OpenRequests<R> requests,
+            EffectExecutor<R> executor,
+            Applier<R> applier,
+            DiskHealth disk,
+            LoopMeter meter,
+            Clock clock) {
+        this.config = config;
+        this.loop = loop;
+        this.inbox = inbox;
+        this.requests = requests;
+        this.executor = executor;
+        this.applier = applier;
+        this.disk = disk;
+        this.meter = meter;
+        this.clock = clock;
+    }
+
+    /**
+     * Takes the waiting requests, up to a limit: clients that never pause must not keep the loop from its heartbeats.
+     * The others wait for the next turn.
+     */
+    void takeAll() {
+        OpenRequests.Batch<R> batch = new OpenRequests.Batch<>();
+        long nowNanos = clock.nanoTime();
+        updateBatching(nowNanos);
+        if (inbox.hasDueCommands()) {
+            takeProposals(batch);
+            inbox.batching().taken(nowNanos);
+        }
+        takeReads(batch, nowNanos);
+        meter.requestsTaken(batch);
+        submit(batch);
+        takeOperations();
+        updateBatching(nowNanos);
+    }
+
+    private void updateBatching(long nowNanos) {
+        RaftStatus status = loop.raftStatus();
+        inbox.batching().update(status.leads() && status.persistedIndex() < status.lastIndex(), nowNanos);
+    }
+
+    private void takeProposals(OpenRequests.Batch<R> batch) {
+        Consumer<Request.Propose<R>> take = next -> take(next, batch);
+        int taken = 0;
+        for (Inbox.Ordered<R> next = inbox.pollProposal();
+                next != null;
+                next = taken < REQUESTS_PER_TURN ? inbox.pollProposal() : null) {
+            if (next instanceof Request.Propose<R> first) {
+                taken += forEachInBatch(first, take);
+            } else if (next instanceof Inbox.Barrier<R> barrier) {
+                requests.addBarrier(barrier.read());
+                taken++;
+            }
+        }
+    }
+
+    /** Passes a proposal and those that follow it in its batch to an action. Returns their number. */
+    private int forEachInBatch(Request.Propose<R> first, Consumer<Request.Propose<R>> action) {
+        int size = 0;
+        for (Request.Propose<R> next = first; next != null; size++) {
+            Request.Propose<R> following = next.takeNext();
+            inbox.batching().addBytes(-next.weight);
+            action.accept(next);
+            next = following;
+        }
+        if (size > 1) {
+            inbox.batchTaken(size);
+        }
+        return size;
+    }
+
+    private void take(Request.Propose<R> next, OpenRequests.Batch<R> batch) {
+        String excluded = loop.whyExcluded();
+        if (executor.unapplied() > config.maxUnappliedEntries()
+                || !requests.proposals().hasRoom()) {
+            next.fail(RequestErrors.overloaded());
+        } else if (excluded != null) {
+            next.fail(new NotLeaderException(excluded));
+        } else if (applier.isWitness()) {
+            next.fail(RequestErrors.witness(loop.raftStatus()));
+        } else if (lacksSpace(next.command())) {
+            next.fail(RequestErrors.noSpace(disk.space()));
+        } else {
+            requests.add(next);
+            batch.proposals().add(next);
+        }
+    }
+
+    /**
+     * Queues each barrier whose earlier commands are committed or have failed as a linearizable read. The index of that
+     * read covers all committed commands.
+     */
+    void releaseBarriers() {
+        OpenBarriers barriers = requests.barriers();
+        for (Request.Read<?> next = barriers.takeReady(); next != null; next = barriers.takeReady()) {
+            if (!inbox.offer(next)) {
+                next.fail(RequestErrors.overloaded());
+            }
+        }
+    }
+
+    private void takeReads(OpenRequests.Batch<R> batch, long nowNanos) {
+        int taken = 0;
+        for (Request.Read<?> next = inbox.pollRead(); next != null; next = nextIfRoom(++taken, inbox::pollRead)) {
+            String excluded = loop.whyExcluded();
+            if (applier.waitingReads() >= config.raft().limits().maxPendingReads()
+                    || !requests.reads().hasRoom()) {
+                next.fail(RequestErrors.overloaded());
+            } else if (excluded != null) {
+                next.fail(new ReadTimeoutException(excluded));
+            } else if (applier.isWitness()) {
+                next.fail(RequestErrors.witness(loop.raftStatus()));
+            } else {
+                requests.add(next, nowNanos);
+                if (!next.confirmed) {
+                    batch.reads().add(next);
+                }
+            }
+        }
+    }
+
+    private void takeOperations() {
+        for (GroupOperation next = inbox.pollOperation(); next != null; next = inbox.pollOperation()) {
+            if (requests.hasRoomForOperation()) {
+                requests.add(next);
+                submit(next);
+            } else {
+                next.fail(RequestErrors.overloaded());
+            }
+        }
+        if (inbox.pollAbortTransfer()) {
+            loop.step(ABORT);
+        }
+    }
+
+    private static <T> @Nullable T nextIfRoom(int taken, Supplier<@Nullable T> poll) {
+        return taken < REQUESTS_PER_TURN ? poll.get() : null;
+    }
+
+    /**
+     * Returns whether the command would be rejected for lack of disk space. The core checks this too, but only this
+     * node knows the sizes for the error message.
+     */
+    private boolean lacksSpace(byte[] command) {
+        StorageSpace space = disk.space();
+        boolean low = space.level() == SpaceLevel.EXHAUSTED
+                || (space.level() == SpaceLevel.SCARCE && loop.raftStatus().leads());
+        return low && (space.isFull() || !config.raft().freesSpace().test(command));
+    }
+
+    /** Submits requests to the core. */
+    void submit(OpenRequests.Batch<R> batch) {
+        if (!batch.proposals().isEmpty()) {
+            List<Proposal> proposals = new ArrayList<>(batch.proposals().size());
+            long nowNanos = clock.nanoTime();
+            for (Request.Propose<R> proposal : batch.proposals()) {
+                proposal.submitted(loop.raftStatus().term(), nowNanos);
+                proposals.add(new Proposal(proposal.id, proposal.command()));
+            }
+            loop.step(new Event.Propose(proposals));
+        }
+        if (!batch.reads().isEmpty()) {
+            submitReads(batch.reads());
+        }
+        for (GroupOperation operation : batch.operations()) {
+            submit(operation);
+        }
+    }
+
+    private void submitReads(List<Request.Read<?>> reads) {
+        long nowNanos = clock.nanoTime();
+        List<Long> byRound = new ArrayList<>(reads.size());
+        List<Long> byLease = new ArrayList<>();
+        boolean leases = config.raft().options().leaseReads();
+        for (Request.Read<?> read : reads) {
+            read.submitted(loop.raftStatus().term(), nowNanos);
+            (leases && read.level() instanceof ReadLevel.Lease ? byLease : byRound).add(read.id);
+        }
+        if (!byRound.isEmpty()) {
+            loop.step(new Event.Read(byRound));
+        }
+        if (!byLease.isEmpty()) {
+            loop.step(new Event.LeaseRead(byLease));
+        }
+    }
+
+    private void submit(GroupOperation operation) {
+        operation.submitted(loop.raftStatus().term(), clock.nanoTime());
+        loop.step(operation.event());
+    }
+
+    /** Fails all requests in the inbox. */
+    void failAll(Supplier<RaftException> why) {
+        inbox.batching().stop();
+
+        for (Inbox.Ordered<R> next = inbox.pollProposal(); next != null; next = inbox.pollProposal()) {
+            if (next instanceof Request.Propose<R> first) {
+                forEachInBatch(first, command -> command.fail(why.get()));
+            } else if (next instanceof Inbox.Barrier<R> barrier) {
+                barrier.read().fail(why.get());
+            }
+        }
+        for (Request.Read<?> next = inbox.pollRead(); next != null; next = inbox.pollRead()) {
+            next.fail(why.get());
+        }
+        for (GroupOperation next = inbox.pollOperation(); next != null; next = inbox.pollOperation()) {
+            next.fail(why.get());
+        }
+        inbox.pollAbortTransfer();
+    }
+}

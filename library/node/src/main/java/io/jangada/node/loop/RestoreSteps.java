@@ -1,0 +1,277 @@
+package io.jangada.node.loop;
+
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.spi.Backup;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.Event;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.LoggedBackup;
+import io.jangada.node.apply.StateRestorer;
+import io.jangada.node.request.Inbox;
+import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RestoreRequest;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps of one restore on the leader ({@code docs/internals/decisions/0026-a-backup-goes-through-the-log.md}). Only
+ * the thread of the loop uses this.
+ *
+ * <p>Only the deciding entry changes the state of the group. So a failure before it is appended has no effect.
+ */
+final class RestoreSteps {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreSteps.class);
+
+    /** The number of pieces that may wait for a majority or for this node's disk. It bounds the memory. */
+    static final int WINDOW = 8;
+
+    private enum Step {
+        RESERVE("waited for its start"),
+        SAVE("took a snapshot of the current state"),
+        SEND("read the backup and sent it to a majority"),
+        TRY("tested the backup with its state machine"),
+        COMMIT("waited for a majority"),
+        APPLY("applied the backup");
+
+        private final String activity;
+
+        Step(String activity) {
+            this.activity = activity;
+        }
+    }
+
+    private final RestoreRequest request;
+    private final NodeLoop<?> loop;
+    private final Applier<?> applier;
+    private final Inbox<?> inbox;
+    private final int pieceBytes;
+    private final long holdNanos;
+    private final long term;
+    private Step step = Step.RESERVE;
+    private CompletableFuture<Optional<Backup.Piece>> piece = new CompletableFuture<>();
+    private @Nullable CompletableFuture<SnapshotMeta> wayBack;
+    private final CompletableFuture<Void> verdict = new CompletableFuture<>();
+    private long firstIndex;
+    /** The last entry of this restore, or the entry before the first. */
+    private long lastIndex;
+
+    RestoreSteps(
+            RestoreRequest request,
+            NodeLoop<?> loop,
+            Applier<?> applier,
+            Inbox<?> inbox,
+            int pieceBytes,
+            long holdNanos) {
+        this.request = request;
+        this.loop = loop;
+        this.applier = applier;
+        this.inbox = inbox;
+        this.pieceBytes = pieceBytes;
+        this.holdNanos = holdNanos;
+        this.term = loop.raftStatus().term();
+    }
+
+    /** Returns whether the deciding entry has been appended. */
+    boolean mayTakeEffect() {
+        return step == Step.COMMIT || step == Step.APPLY;
+    }
+
+    /** Takes all steps that are possible. Returns whether the request has ended. */
+    boolean run(long nowNanos) {
+        if (step == Step.COMMIT && leads() && loop.raftStatus().commitIndex() >= lastIndex) {
+            step = Step.APPLY;
+        }
+        if (step == Step.APPLY && applier.appliedIndex() >= lastIndex) {
+            end();
+            request.future.succeed(lastIndex);
+            return true;
+        }
+        Throwable failure = obstacle(nowNanos);
+        try {
+            while (failure == null && advance()) {
+                failure = obstacle(nowNanos);
+            }
+        } catch (CompletionException e) {
+            failure = e.getCause() == null ? e : e.getCause();
+        }
+        if (failure != null) {
+            LOG.warn("node {} has ended a restore: {}", loop.raftStatus().self(), failure.toString());
+            end();
+            request.future.fail(failure);
+        }
+        return failure != null;
+    }
+
+    private boolean leads() {
+        return loop.raftStatus().leads() && loop.raftStatus().term() == term;
+    }
+
+    /** Returns why the request must fail, or null. */
+    private @Nullable Exception obstacle(long nowNanos) {
+        RaftStatus status = loop.raftStatus();
+        boolean overdue = nowNanos - request.deadlineNanos >= 0;
+        if (mayTakeEffect()) {
+            if (overdue || request.isInterrupted()) {
+                return unknown((overdue ? "the time ran out" : "the call was interrupted") + " while this node "
+                        + step.activity);
+            }
+            return step == Step.COMMIT && !leads() ? unknown("this node has lost its leadership") : null;
+        }
+        if (applier.isWitness()) {
+            return RequestErrors.witness(status);
+        }
+        if (!leads()) {
+            return new NotLeaderException(status.leader());
+        }
+        if (request.isInterrupted()) {
+            return new InterruptedIOException("The restore was interrupted. The state of the group is unchanged");
+        }
+        if (overdue) {
+            return failed("the time ran out while this node " + step.activity + ". Retry with a longer timeout", null);
+        }
+        List<NodeId> outdated = loop.membersWithout(PeerFeature.RESTORES);
+        return outdated.isEmpty()
+                ? null
+                : failed(
+                        "the members " + outdated + " run an older version of Jangada, which cannot read a backup from"
+                                + " the log. Upgrade or remove them first",
+                        null);
+    }
+
+    /**
+     * Takes one step. Returns false if the restore has to wait.
+     *
+     * @throws CompletionException with the reason if the step has failed
+     */
+    private boolean advance() {
+        return switch (step) {
+            case RESERVE -> reserve();
+            case SAVE -> save();
+            case SEND -> send();
+            case TRY -> decide();
+            case COMMIT, APPLY -> false;
+        };
+    }
+
+    private boolean reserve() {
+        loop.step(new Event.Reserve(true));
+        readPiece();
+        step = Step.SAVE;
+        return true;
+    }
+
+    private void readPiece() {
+        piece = request.read(pieceBytes);
+        if (!piece.isDone()) {
+            CompletableFuture<?> unused = piece.whenComplete((read, failure) -> inbox.wake());
+        }
+    }
+
+    /** Takes the snapshot that undoes the trial. It must end directly before the first piece. */
+    private boolean save() {
+        lastIndex = loop.raftStatus().lastIndex();
+        if (wayBack == null) {
+            // A stream that is no backup fails at its first piece, and then costs no snapshot.
+            if (!piece.isDone() || applier.appliedIndex() < lastIndex) {
+                return false;
+            }
+            if (piece.join().isEmpty()) {
+                throw new CompletionException(
+                        new IllegalArgumentException("backup has no piece; it needs at least one"));
+            }
+            wayBack = applier.takeSnapshot(Runnable::run);
+        }
+        if (!wayBack.isDone()) {
+            return false;
+        }
+        try {
+            if (wayBack.join().index() == lastIndex) {
+                firstIndex = lastIndex + 1;
+                step = Step.SEND;
+            }
+        } catch (CompletionException e) {
+            Throwable why = e.getCause() == null ? e : e.getCause();
+            throw new CompletionException(
+                    failed("the leader must take a snapshot of the current state first, but " + why.getMessage(), e));
+        }
+        wayBack = null;
+        return true;
+    }
+
+    private boolean send() {
+        long durable =
+                Math.min(loop.raftStatus().commitIndex(), loop.raftStatus().persistedIndex());
+        if (!piece.isDone() || lastIndex - durable >= WINDOW) {
+            return false;
+        }
+        Optional<Backup.Piece> next = piece.join();
+        if (next.isPresent()) {
+            append(LoggedBackup.encode(next.get()));
+            readPiece();
+            return true;
+        }
+        if (durable < lastIndex) {
+            return false;
+        }
+        CompletableFuture<?> unused = verdict.whenComplete((accepted, failure) -> inbox.wake());
+        applier.tryBackup(new StateRestorer.Trial(lastIndex, holdNanos, verdict));
+        step = Step.TRY;
+        return true;
+    }
+
+    private boolean decide() {
+        if (!verdict.isDone()) {
+            return false;
+        }
+        verdict.join();
+        step = Step.COMMIT;
+        append(LoggedBackup.decision(firstIndex));
+        return true;
+    }
+
+    private void append(byte[] payload) {
+        if (loop.raftStatus().lastIndex() != lastIndex) {
+            throw new CompletionException(failed("the leader had to append another entry. Retry", null));
+        }
+        loop.step(new Event.AppendRestore(payload));
+        if (loop.raftStatus().lastIndex() == lastIndex) {
+            throw new CompletionException(new OverloadedException(
+                    OverloadedException.Limit.SPACE,
+                    "Cannot restore the backup: the disk of the leader is nearly full, and its log must hold the whole"
+                            + " backup. Free space there. The state of the group is unchanged"));
+        }
+        lastIndex++;
+    }
+
+    /** Lets the leader accept commands and the next restore. This precedes the end of the future. */
+    private void end() {
+        verdict.cancel(false);
+        if (leads()) {
+            loop.step(new Event.Reserve(false));
+        }
+        inbox.restores().remove(request);
+    }
+
+    private static SnapshotFailedException failed(String why, @Nullable Throwable cause) {
+        return new SnapshotFailedException(
+                "Cannot restore the backup: " + why + ". The state of the group is unchanged", cause);
+    }
+
+    static OutcomeUnknownException unknown(String why) {
+        return new OutcomeUnknownException("The restore may or may not take effect: " + why
+                + ". Either all members keep the previous state, or all get that of the backup. Read the state to find"
+                + " out, or restore the backup again");
+    }
+}

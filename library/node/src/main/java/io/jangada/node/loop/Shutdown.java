@@ -1,0 +1,169 @@
+package io.jangada.node.loop;
+
+import io.jangada.core.model.NodeId;
+import io.jangada.node.Worker;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.apply.CallWatchdog;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.disk.SnapshotWorker;
+import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.thread.WorkerRunner;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the workers of a node within a time limit. A worker that still blocks then, in user code or on a disk that
+ * hangs, is logged and abandoned.
+ *
+ * <p>The loop ends first, because it never blocks. Then all open requests fail, so that a callback or query that waits
+ * for one of them returns.
+ */
+final class Shutdown<R> {
+    private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+    /** The time for the applier to finish its work, before the requests that wait for it fail. */
+    private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final NodeId self;
+    private final NodeLoop<R> loop;
+    private final Journal journal;
+    private final Applier<R> applier;
+    private final SnapshotWorker snapshots;
+    private final CallbackExecutor callbacks;
+    private final Duration limit;
+    private final long untilNanos;
+    private boolean portsInUse;
+
+    Shutdown(
+            NodeId self,
+            NodeLoop<R> loop,
+            Journal journal,
+            Applier<R> applier,
+            SnapshotWorker snapshots,
+            CallbackExecutor callbacks,
+            Duration limit) {
+        this.self = self;
+        this.loop = loop;
+        this.journal = journal;
+        this.applier = applier;
+        this.snapshots = snapshots;
+        this.callbacks = callbacks;
+        this.limit = limit;
+        this.untilNanos = System.nanoTime() + limit.toNanos();
+    }
+
+    private long leftNanos() {
+        return Math.max(1, untilNanos - System.nanoTime());
+    }
+
+    /**
+     * Stops the workers.
+     *
+     * @param runners the runner of each worker, that of the loop first; empty if the node has no threads
+     */
+    void stop(Map<Worker, WorkerRunner> runners) {
+        snapshots.abandon();
+        runners.values().forEach(WorkerRunner::stop);
+        if (runners.isEmpty()) {
+            loop.closed();
+        }
+        runners.forEach(this::await);
+    }
+
+    private void await(Worker worker, WorkerRunner runner) {
+        boolean ended = worker == applier ? awaitApplier(runner) : runner.awaitEnd(leftNanos());
+        if (worker == loop) {
+            if (ended) {
+                loop.closed();
+            }
+        } else if (!ended) {
+            abandon(worker, runner);
+        } else if (worker == journal) {
+            writeLastCheckpoint();
+        }
+    }
+
+    /** Uses a thread of its own, because the disk may hang, and an interrupt of the caller would close the file. */
+    private void writeLastCheckpoint() {
+        if (!journal.needsLastCheckpoint()) {
+            return;
+        }
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        Thread thread = new Thread(
+                () -> {
+                    journal.writeLastCheckpoint();
+                    written.complete(true);
+                },
+                "jangada-" + self + "-checkpoint");
+        thread.setDaemon(true);
+        thread.start();
+        if (!written.completeOnTimeout(false, leftNanos(), TimeUnit.NANOSECONDS).join()) {
+            portsInUse = true;
+            report("the disk of the log", thread);
+        }
+    }
+
+    private boolean awaitApplier(WorkerRunner runner) {
+        boolean ended = runner.awaitEnd(Math.min(GRACE_NANOS, leftNanos()));
+        while (!ended && untilNanos - System.nanoTime() > 0) {
+            applier.failBlockedRequests();
+            callbacks.addThreadIfStuck();
+            ended = runner.awaitEnd(STEP_NANOS);
+        }
+        return ended;
+    }
+
+    private void abandon(Worker worker, WorkerRunner runner) {
+        Thread thread = runner.thread();
+        if (thread == null) {
+            return;
+        }
+        boolean inUserCode = false;
+        if (worker == applier) {
+            applier.calls().abandon();
+            inUserCode = applier.calls().borrow(call -> report(call.what(), call.thread()));
+        }
+        if (!inUserCode) {
+            portsInUse = true;
+            report("the disk or the snapshot that the worker \"" + worker.roleName() + "\" uses", thread);
+        }
+    }
+
+    /** Waits for the callbacks of the requests that have failed. */
+    void awaitCallbacks() {
+        boolean interrupted = false;
+        while (!callbacks.isIdle() && untilNanos - System.nanoTime() > 0) {
+            callbacks.addThreadIfStuck();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            // With the interrupt status set, the thread would not sleep.
+            interrupted |= Thread.interrupted();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        callbacks.running().forEach(call -> report(call.what(), call.thread()));
+        callbacks.nodeClosed();
+    }
+
+    private void report(String what, Thread thread) {
+        LOG.warn(
+                "node {} is closed, but {} has not returned within {} s. Do not close what it uses before it returns;"
+                        + " the thread {} ends then. Its stack:{}",
+                self,
+                what,
+                limit.toSeconds(),
+                thread.getName(),
+                CallWatchdog.stackOf(thread));
+    }
+
+    /** Returns whether an abandoned worker may still use the storage or the snapshots. */
+    boolean portsInUse() {
+        return portsInUse;
+    }
+}

@@ -1,0 +1,95 @@
+package io.jangada.node.request;
+
+import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Event;
+import org.jspecify.annotations.Nullable;
+
+/** A request that concerns the group and not its state: a membership change, a leadership transfer, or a step-down. */
+public abstract sealed class GroupOperation extends Request {
+
+    private GroupOperation(long deadlineNanos) {
+        super(deadlineNanos);
+    }
+
+    /** Returns the event that submits this operation to the core. */
+    public abstract Event event();
+
+    /** A membership change. */
+    public static final class Change extends GroupOperation {
+        public final RequestFuture<MembershipAt> future = new RequestFuture<>();
+        final MembershipChange change;
+        /** The index that the leader gave to the entry of this change; 0 while it is unknown. */
+        long index;
+
+        /** The term of the entry at {@link #index}. */
+        long entryTerm;
+        /** The reason why the last leader could not accept the change for the moment; null if there is none. */
+        @Nullable
+        ChangeRefusal temporaryRefusal;
+
+        /** True when the entry at {@link #index} is committed and certainly belongs to this change. */
+        boolean committed;
+
+        public Change(MembershipChange change, long deadlineNanos) {
+            super(deadlineNanos);
+            this.change = change;
+        }
+
+        @Override
+        public Event event() {
+            return new Event.ChangeMembership(id, change);
+        }
+
+        @Override
+        public RequestFuture<?> future() {
+            return future;
+        }
+    }
+
+    /** A leadership transfer to a target, or to any voter if the target is {@link NodeId#NONE}. */
+    public static final class Transfer extends GroupOperation {
+        public final RequestFuture<NodeId> future = new RequestFuture<>();
+        private final NodeId target;
+        private final long timeoutNanos;
+        /** True when this node has transferred its leadership. The next leader may still be unknown. */
+        boolean transferred;
+
+        public Transfer(NodeId target, long timeoutNanos, long deadlineNanos) {
+            super(deadlineNanos);
+            this.target = target;
+            this.timeoutNanos = timeoutNanos;
+        }
+
+        @Override
+        public Event event() {
+            return new Event.Transfer(id, target, timeoutNanos);
+        }
+
+        @Override
+        public RequestFuture<?> future() {
+            return future;
+        }
+    }
+
+    /** A request to this node to stop leading. */
+    public static final class StepDown extends GroupOperation {
+        public final RequestFuture<Void> future = new RequestFuture<>();
+
+        public StepDown(long deadlineNanos) {
+            super(deadlineNanos);
+        }
+
+        @Override
+        public Event event() {
+            return new Event.StepDown(id);
+        }
+
+        @Override
+        public RequestFuture<?> future() {
+            return future;
+        }
+    }
+}

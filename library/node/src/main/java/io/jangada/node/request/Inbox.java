@@ -1,0 +1,274 @@
+package io.jangada.node.request;
+
+import io.jangada.api.StorageSpace;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.core.step.Event;
+import io.jangada.node.NodeConfig;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jctools.queues.atomic.MpscAtomicArrayQueue;
+import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
+import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queues through which other threads reach the loop.
+ *
+ * <p>The queues for requests and messages are bounded: if one is full, the request is rejected or the message dropped.
+ * The queue for reports of the node's own workers never rejects; it stays short, because each report answers something
+ * that the loop asked for.
+ *
+ * @param <R> the result of a command
+ */
+public final class Inbox<R> {
+    private static final int MAX_OPERATIONS = 256;
+    private static final int CHUNK = 128;
+
+    /** A report of one of the node's own workers. */
+    public sealed interface Report {}
+
+    /** All writes up to this sequence number are durable. */
+    public record Persisted(long sequence) implements Report {}
+
+    /** An event that the loop passes to the core unchanged. */
+    public record CoreEvent(Event event) implements Report {}
+
+    /** The free disk space has changed. */
+    public record Space(StorageSpace space) implements Report {}
+
+    /** A new connection to this peer can carry messages. The core has been informed. */
+    public record Connected(NodeId peer) implements Report {}
+
+    /** The transport has dropped this message, so the peer will never receive it. */
+    public record NotSent(Message message) implements Report {}
+
+    /** The log and the state are to be replaced by a snapshot that the store has. */
+    public record ReplaceBy(SnapshotMeta stored) implements Report {}
+
+    /** The user has changed settings. */
+    public record Reconfigured(NodeConfig config) implements Report {}
+
+    /** The worker cannot continue, so the node fails. */
+    public record Failed(String what, Throwable cause) implements Report {}
+
+    /** A command, the first command of a batch, or a barrier. They share a queue, which keeps their order. */
+    public sealed interface Ordered<R> permits Request.Propose, Barrier {}
+
+    /** A read that also waits for all commands that were queued before it. */
+    public record Barrier<R>(Request.Read<?> read) implements Ordered<R> {}
+
+    private final Queue<Ordered<R>> proposals;
+    private final Queue<Request.Read<?>> reads;
+    private final Queue<GroupOperation> operations = new MpscAtomicArrayQueue<>(MAX_OPERATIONS);
+    private final Queue<Message> messages;
+    private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(256);
+    private final int capacity;
+    /** The number of commands in queued batches. */
+    private final AtomicInteger batched = new AtomicInteger();
+
+    private final CommandBatching batching = new CommandBatching();
+    private final RestoreSlot restores = new RestoreSlot();
+    private final AtomicBoolean abortTransfer = new AtomicBoolean();
+    private volatile Runnable signal = () -> {};
+
+    public Inbox(int capacity) {
+        this(capacity, false);
+    }
+
+    /** @param growing whether the queues get their memory on demand, because the process has many nodes */
+    public Inbox(int capacity, boolean growing) {
+        this.capacity = capacity;
+        proposals = queue(capacity, growing);
+        reads = queue(capacity, growing);
+        messages = queue(capacity, growing);
+    }
+
+    private static <T> Queue<T> queue(int capacity, boolean growing) {
+        return growing && capacity > CHUNK
+                ? new MpscChunkedAtomicArrayQueue<>(CHUNK, capacity)
+                : new MpscAtomicArrayQueue<>(capacity);
+    }
+
+    public void onWork(Runnable callback) {
+        signal = callback;
+    }
+
+    /** Returns false if the queue is full. */
+    public boolean offer(Request.Propose<R> proposal) {
+        return offerCommands(proposal, proposal.weight);
+    }
+
+    private boolean offerCommands(Ordered<R> first, long weight) {
+        if (!proposals.offer(first)) {
+            return false;
+        }
+        batching.addBytes(weight);
+        if (!batching.waits()) {
+            signal.run();
+        }
+        return true;
+    }
+
+    public RestoreSlot restores() {
+        return restores;
+    }
+
+    public CommandBatching batching() {
+        return batching;
+    }
+
+    /** Records that the applier has delivered its results, so that commands need not wait for more. */
+    public void resultsDelivered() {
+        if (batching.endDelivery() && hasDueCommands()) {
+            signal.run();
+        }
+    }
+
+    /** Returns whether the loop should take commands now. A later operation ends their wait. */
+    public boolean hasDueCommands() {
+        return !proposals.isEmpty() && !(batching.waits() && operations.isEmpty());
+    }
+
+    /** Queues commands, in order, with one operation. Returns false if the queue is full. */
+    public boolean offerBatch(List<Request.Propose<R>> batch) {
+        if (batch.size() <= 1) {
+            return batch.isEmpty() || offer(batch.get(0));
+        }
+        long weight = batch.get(0).weight;
+        for (int i = 1; i < batch.size(); i++) {
+            weight += batch.get(i).weight;
+            batch.get(i - 1).follow(batch.get(i));
+        }
+        // A batch has one place in the queue, so its commands need a limit of their own.
+        if (batched.addAndGet(batch.size()) <= capacity && offerCommands(batch.get(0), weight)) {
+            return true;
+        }
+        batched.addAndGet(-batch.size());
+        return false;
+    }
+
+    /** Records that the loop has taken a batch. */
+    public void batchTaken(int size) {
+        batched.addAndGet(-size);
+    }
+
+    /** Queues a {@link Barrier}. Returns false if the queue is full. */
+    public boolean offerBarrier(Request.Read<?> barrier) {
+        return offerCommands(new Barrier<>(barrier), 0);
+    }
+
+    /** Returns false if the queue is full. */
+    public boolean offer(Request.Read<?> read) {
+        return offer(reads, read);
+    }
+
+    /** Returns false if the queue is full. */
+    public boolean offer(GroupOperation operation) {
+        return offer(operations, operation);
+    }
+
+    /** Makes the loop run a turn. */
+    public void wake() {
+        signal.run();
+    }
+
+    /** Asks the loop to abort the current leadership transfer. */
+    public void abortTransfer() {
+        abortTransfer.set(true);
+        signal.run();
+    }
+
+    /** Queues a message. If the queue is full the message is lost, as on a network, and the protocol repeats it. */
+    public void receive(Message message) {
+        boolean unused = offer(messages, message);
+    }
+
+    private <T> boolean offer(Queue<T> queue, T item) {
+        if (!queue.offer(item)) {
+            return false;
+        }
+        signal.run();
+        return true;
+    }
+
+    public void persisted(long sequence) {
+        report(new Persisted(sequence));
+    }
+
+    public void space(StorageSpace space) {
+        report(new Space(space));
+    }
+
+    public void event(Event event) {
+        report(new CoreEvent(event));
+    }
+
+    public void failed(String what, Throwable cause) {
+        report(new Failed(what, cause));
+    }
+
+    public void connected(NodeId peer, long incarnation, boolean readsIdentity) {
+        event(new Event.PeerConnected(peer, incarnation, readsIdentity));
+        report(new Connected(peer));
+    }
+
+    public void replaceBy(SnapshotMeta stored) {
+        report(new ReplaceBy(stored));
+    }
+
+    public void reconfigured(NodeConfig config) {
+        report(new Reconfigured(config));
+    }
+
+    public void notSent(Message message) {
+        report(new NotSent(message));
+    }
+
+    private void report(Report report) {
+        reports.add(report);
+        signal.run();
+    }
+
+    public @Nullable Report pollReport() {
+        return reports.poll();
+    }
+
+    public @Nullable Ordered<R> pollProposal() {
+        return proposals.poll();
+    }
+
+    /** Returns the number of queued proposals and barriers, where a batch counts as one. */
+    public int waitingProposals() {
+        return proposals.size();
+    }
+
+    public Request.@Nullable Read<?> pollRead() {
+        return reads.poll();
+    }
+
+    public @Nullable GroupOperation pollOperation() {
+        return operations.poll();
+    }
+
+    public boolean pollAbortTransfer() {
+        return abortTransfer.get() && abortTransfer.getAndSet(false);
+    }
+
+    public @Nullable Message pollMessage() {
+        return messages.poll();
+    }
+
+    /** Returns whether the loop has nothing to take now. */
+    public boolean isEmpty() {
+        return messages.isEmpty()
+                && reports.isEmpty()
+                && !hasDueCommands()
+                && reads.isEmpty()
+                && operations.isEmpty()
+                && !abortTransfer.get();
+    }
+}

@@ -1,0 +1,233 @@
+package io.jangada.node.request;
+
+import io.jangada.api.error.ChangeRefusedException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.RaftException;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Effects;
+import io.jangada.core.step.Refusal;
+import io.jangada.node.NodeConfig;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The membership changes that clients of this node have requested and that are not finished.
+ *
+ * <p>A change is submitted, appended by a leader and committed. After that, the current leader of the group carries it
+ * out, for example by adding a voter after it has caught up. A change that no leader has accepted is held and submitted
+ * again.
+ */
+public final class OpenChanges {
+    private static final String ADVICE = "; look at the membership in the status of the node";
+
+    private final Map<Long, GroupOperation.Change> open = new LinkedHashMap<>();
+    private final boolean holdUntilLeader;
+    private long retryNanos;
+    private long answerNanos;
+
+    OpenChanges(NodeConfig config) {
+        this.holdUntilLeader = config.raft().options().forwardProposals();
+        configure(config);
+    }
+
+    void configure(NodeConfig config) {
+        retryNanos = config.raft().timing().electionTimeoutMinNanos();
+        answerNanos = TimeUnit.NANOSECONDS.convert(config.requestTimeout());
+    }
+
+    int size() {
+        return open.size();
+    }
+
+    /** Adds a change, or gives one that is submitted again a new id. */
+    void add(long id, GroupOperation.Change change) {
+        open.remove(change.id);
+        change.id = id;
+        open.put(id, change);
+    }
+
+    /** Records that a leader has appended a change to its log. */
+    public void appended(Effects.Appended position) {
+        GroupOperation.Change change = open.get(position.requestId());
+        if (change != null && change.index == 0) {
+            change.index = position.index();
+            change.entryTerm = position.term();
+        }
+    }
+
+    /** Returns whether any open change has an index up to this one. */
+    public boolean awaits(long committedTo) {
+        for (GroupOperation.Change change : open.values()) {
+            if (change.index != 0 && change.index <= committedTo) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Compares the open changes with the latest committed membership.
+     *
+     * @param currentTerm the term of this node. The entry at the index of a change certainly belongs to the change if
+     *     it was committed in the term in which the leader appended it. In another term, a new leader may have replaced
+     *     it.
+     * @return the finished changes, which complete when this node has applied them
+     */
+    public List<Request.AppliedChange> committed(MembershipAt latest, long committedTo, long currentTerm) {
+        List<Request.AppliedChange> finished = new ArrayList<>();
+        for (GroupOperation.Change change : List.copyOf(open.values())) {
+            if (change.index == 0 || change.index > committedTo) {
+                continue;
+            }
+            if (!change.committed && (currentTerm != change.entryTerm || latest.index() < change.index)) {
+                fail(change, leadershipChangedError(change));
+                continue;
+            }
+            change.committed = true;
+            finishIfComplete(change, latest, finished);
+        }
+        return finished;
+    }
+
+    private void finishIfComplete(
+            GroupOperation.Change change, MembershipAt latest, List<Request.AppliedChange> finished) {
+        Membership current = latest.membership();
+        if (current.isJoint()) {
+            return;
+        }
+        NodeId missingVoter = NodeId.NONE;
+        for (MembershipStep step : change.change.steps()) {
+            boolean addsVoter = step instanceof MembershipStep.AddVoter || step instanceof MembershipStep.Replace;
+            if (addsVoter && current.promotions().containsKey(step.node())) {
+                return;
+            }
+            if (addsVoter && !current.voters().contains(step.node())) {
+                missingVoter = step.node();
+            }
+        }
+        if (missingVoter.isNone()) {
+            open.remove(change.id);
+            finished.add(new Request.AppliedChange(change, latest));
+        } else if (current.isLearner(missingVoter)) {
+            fail(change, new ChangeRefusedException(ChangeRefusal.CATCH_UP_FAILED));
+        } else {
+            fail(
+                    change,
+                    new OutcomeUnknownException(
+                            "node " + missingVoter + " was added, but another change removed it" + ADVICE));
+        }
+    }
+
+    /** Handles the rejection of a change by a leader. If the reason is temporary, the change is held. */
+    public void refused(Effects.ChangeRefused refused, long nowNanos) {
+        GroupOperation.Change change = open.get(refused.requestId());
+        if (change == null || change.index != 0) {
+            return;
+        }
+        ChangeRefusal reason = refused.reason();
+        if (reason == ChangeRefusal.NO_COMMIT_IN_TERM
+                || reason == ChangeRefusal.TRANSFER_OPEN
+                || reason == ChangeRefusal.NO_QUORUM) {
+            change.temporaryRefusal = reason;
+            change.held(nowNanos);
+        } else {
+            fail(change, new ChangeRefusedException(reason));
+        }
+    }
+
+    void refused(Effects.Refused refused, long nowNanos) {
+        GroupOperation.Change change = open.get(refused.requestId());
+        if (change == null || change.index != 0) {
+            return;
+        }
+        if (refused.reason() == Refusal.NOT_NOW || (refused.reason() == Refusal.NOT_LEADER && holdUntilLeader)) {
+            change.temporaryRefusal = null;
+            change.held(nowNanos);
+        } else {
+            fail(change, RequestErrors.of(refused));
+        }
+    }
+
+    /**
+     * Handles a change of term, role or leader: changes that were submitted before it and are not known to be committed
+     * fail with an unknown outcome. Returns the held changes if there is a leader for them.
+     */
+    List<GroupOperation.Change> leadershipChanged(RaftStatus status) {
+        List<GroupOperation.Change> again = new ArrayList<>();
+        for (GroupOperation.Change change : List.copyOf(open.values())) {
+            if (change.isHeld()) {
+                if (!status.leader().isNone()) {
+                    again.add(change);
+                }
+            } else if (!change.committed
+                    && (change.term != status.term() || status.leader().isNone())) {
+                fail(change, leadershipChangedError(change));
+            }
+        }
+        return again;
+    }
+
+    /** Fails overdue changes. Returns the held ones to submit again. */
+    List<GroupOperation.Change> expire(RaftStatus status, long nowNanos) {
+        NodeId leader = status.leader();
+        List<GroupOperation.Change> again = new ArrayList<>();
+        for (GroupOperation.Change change : List.copyOf(open.values())) {
+            boolean late = nowNanos - change.deadlineNanos >= 0;
+            if (change.isHeld()) {
+                if (late) {
+                    ChangeRefusal reason = change.temporaryRefusal;
+                    fail(change, reason == null ? RequestErrors.noLeader(status) : new ChangeRefusedException(reason));
+                } else if (!leader.isNone() && nowNanos - change.changedAtNanos >= retryNanos) {
+                    again.add(change);
+                }
+            } else if (late) {
+                fail(
+                        change,
+                        new OutcomeUnknownException(
+                                "the change was not finished in time; it may still take effect later" + ADVICE));
+            } else if (change.index == 0 && nowNanos - change.changedAtNanos >= answerNanos) {
+                // Only the work after the append can take long. Before it, a missing answer means a lost message.
+                fail(change, new OutcomeUnknownException("no leader has answered the change" + ADVICE));
+            }
+        }
+        return again;
+    }
+
+    private void fail(GroupOperation.Change change, RaftException why) {
+        open.remove(change.id);
+        change.fail(why);
+    }
+
+    private static OutcomeUnknownException leadershipChangedError(GroupOperation.Change change) {
+        return new OutcomeUnknownException("leadership changed after the change was submitted in term " + change.term
+                + "; it may or may not take effect" + ADVICE);
+    }
+
+    /** See {@link OpenRequests#failAll}. */
+    void failAll(Supplier<RaftException> notSubmitted) {
+        for (GroupOperation.Change change : open.values()) {
+            change.fail(
+                    change.isHeld()
+                            ? notSubmitted.get()
+                            : new OutcomeUnknownException("this node stopped during the change" + ADVICE));
+        }
+        open.clear();
+    }
+
+    long nextDeadline(long nowNanos) {
+        long next = Long.MAX_VALUE;
+        for (GroupOperation.Change change : open.values()) {
+            next = Math.min(next, Math.min(nowNanos + retryNanos, change.deadlineNanos));
+        }
+        return next;
+    }
+}

@@ -1,0 +1,297 @@
+package io.jangada.node.request;
+
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.RaftException;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.step.Effects;
+import io.jangada.core.step.Refusal;
+import io.jangada.node.NodeConfig;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that clients of this node have proposed and that have not been passed to the applier yet.
+ *
+ * <p>A command that no leader accepts is held, and submitted again when there is a leader, because a rejected command
+ * had no effect. If leadership changes after a command was submitted, its outcome is unknown. The node never repeats
+ * such a command.
+ */
+public final class OpenProposals<R> {
+    private final Map<Long, Request.Propose<R>> open = new LinkedHashMap<>();
+    private final Map<Long, Request.Propose<R>> byIndex = new HashMap<>();
+    private final AtomicInteger size = new AtomicInteger();
+    private final AtomicLong weight = new AtomicLong();
+    private final boolean holdUntilLeader;
+    private long retryNanos;
+    private final int maxOpen;
+    private final long maxCommandBytes;
+    private long commandBytes;
+    private long nextScanNanos = Long.MIN_VALUE / 2;
+    /** A lower bound of the open deadlines, which need not be in order of arrival; valid if any command is open. */
+    private long firstDeadlineNanos;
+
+    public OpenProposals(NodeConfig config) {
+        this.holdUntilLeader = config.raft().options().forwardProposals();
+        configure(config);
+        this.maxOpen = config.inboxCapacity();
+        this.maxCommandBytes = config.raft().limits().maxUncommittedBytes();
+    }
+
+    void configure(NodeConfig config) {
+        retryNanos = config.raft().timing().electionTimeoutMinNanos();
+    }
+
+    /** Returns whether another command fits. The bytes of a command count until a leader has appended it. */
+    public boolean hasRoom() {
+        return open.size() < maxOpen && commandBytes < maxCommandBytes;
+    }
+
+    /** Returns the number of commands. Thread-safe. */
+    public int size() {
+        return size.get();
+    }
+
+    /** Returns the weight of their entries. Thread-safe. */
+    public long weight() {
+        return weight.get();
+    }
+
+    /** Publishes a change of the open commands. Only the loop writes, so it needs no atomic update. */
+    private void changed(long addedWeight) {
+        size.setRelease(open.size());
+        weight.setRelease(weight.getPlain() + addedWeight);
+    }
+
+    private void remove(Request.Propose<R> proposal) {
+        if (open.remove(proposal.id) != null) {
+            changed(-proposal.weight);
+        }
+    }
+
+    public void add(long id, Request.Propose<R> proposal) {
+        proposal.id = id;
+        proposal.firstId = id;
+        if (open.isEmpty() || proposal.deadlineNanos - firstDeadlineNanos < 0) {
+            firstDeadlineNanos = proposal.deadlineNanos;
+        }
+        open.put(id, proposal);
+        changed(proposal.weight);
+        commandBytes += proposal.command().length;
+    }
+
+    /** Gives a held command a new id, so that a late answer to the previous submission does not match the next one. */
+    void renumber(long id, Request.Propose<R> proposal) {
+        open.remove(proposal.id);
+        proposal.id = id;
+        proposal.repeated = false;
+        open.put(id, proposal);
+    }
+
+    /**
+     * Returns the commands that were submitted and that no leader has answered, and marks them as repeated. The leader
+     * of their term accepts each id at most once, so it is safe to send them to it again.
+     */
+    public List<Request.Propose<R>> repeatUnanswered() {
+        List<Request.Propose<R>> unanswered = new ArrayList<>();
+        for (Request.Propose<R> proposal : open.values()) {
+            if (!proposal.isHeld() && proposal.index == 0) {
+                proposal.repeated = true;
+                unanswered.add(proposal);
+            }
+        }
+        return unanswered;
+    }
+
+    /** Returns whether a command is open that arrived before the request with this id. */
+    boolean anyBefore(long id) {
+        for (Request.Propose<R> proposal : open.values()) {
+            if (proposal.firstId - id < 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether this command was sent more than once with this id. */
+    boolean isRepeated(long id) {
+        Request.Propose<R> proposal = open.get(id);
+        return proposal != null && proposal.repeated;
+    }
+
+    private void releaseCommand(Request.Propose<R> proposal) {
+        commandBytes -= proposal.command().length;
+        proposal.releaseCommand();
+    }
+
+    /**
+     * Records that a leader has appended a command to its log.
+     *
+     * @param passedTo the last index that has been passed to the applier
+     */
+    public void appended(Effects.Appended position, long passedTo) {
+        Request.Propose<R> proposal = open.get(position.requestId());
+        if (proposal == null || proposal.index != 0) {
+            return;
+        }
+        if (position.index() <= passedTo) {
+            fail(
+                    proposal,
+                    new OutcomeUnknownException("the leader's answer arrived after this node had applied index "
+                            + position.index() + ", so the result of the command is not known"));
+            return;
+        }
+        // This node never submits the command again, so it does not need the bytes.
+        releaseCommand(proposal);
+        proposal.appendedAt(position.index(), position.term());
+        Request.Propose<R> displaced = byIndex.put(position.index(), proposal);
+        if (displaced != null) {
+            remove(displaced);
+            displaced.fail(leadershipChangedError(displaced));
+        }
+    }
+
+    /** Removes and returns the command that expects the result of this index, or null if there is none. */
+    public Request.@Nullable Propose<R> takeAt(long index) {
+        Request.Propose<R> proposal = byIndex.remove(index);
+        if (proposal != null) {
+            remove(proposal);
+        }
+        return proposal;
+    }
+
+    /** Returns whether any open command has an index. */
+    public boolean anyAppended() {
+        return !byIndex.isEmpty();
+    }
+
+    /** Fails the commands up to this index: a snapshot replaces these entries and does not contain their results. */
+    public void coveredBySnapshot(long toIndex) {
+        for (Request.Propose<R> proposal : List.copyOf(byIndex.values())) {
+            if (proposal.index <= toIndex) {
+                fail(
+                        proposal,
+                        new OutcomeUnknownException("the command was appended at index " + proposal.index
+                                + ", and this node received a snapshot up to index " + toIndex
+                                + " instead of the entries, so the result is not known"));
+            }
+        }
+    }
+
+    public void refused(Effects.Refused refused, long nowNanos) {
+        Request.Propose<R> proposal = open.get(refused.requestId());
+        if (proposal == null || proposal.index != 0) {
+            return;
+        }
+        // NOT_NOW: the leader transfers its leadership. The next leader follows soon, so the command waits for it even
+        // if this node does not forward.
+        if (refused.reason() == Refusal.NOT_NOW || (refused.reason() == Refusal.NOT_LEADER && holdUntilLeader)) {
+            proposal.held(nowNanos);
+        } else {
+            fail(proposal, RequestErrors.of(refused));
+        }
+    }
+
+    /**
+     * Handles a change of term, role or leader: commands that were submitted before it fail with an unknown outcome.
+     * Returns the held commands if there is a leader for them.
+     */
+    public List<Request.Propose<R>> leadershipChanged(RaftStatus status) {
+        List<Request.Propose<R>> again = new ArrayList<>();
+        for (Iterator<Request.Propose<R>> all = open.values().iterator(); all.hasNext(); ) {
+            Request.Propose<R> proposal = all.next();
+            if (proposal.isHeld()) {
+                if (!status.leader().isNone()) {
+                    again.add(proposal);
+                }
+            } else if (proposal.term != status.term() || status.leader().isNone()) {
+                all.remove();
+                changed(-proposal.weight);
+                releaseCommand(proposal);
+                removeFromIndex(proposal);
+                proposal.fail(leadershipChangedError(proposal));
+            }
+        }
+        return again;
+    }
+
+    /** Fails overdue commands. Returns the held ones to submit again. */
+    List<Request.Propose<R>> expire(RaftStatus status, long nowNanos) {
+        while (!open.isEmpty()) {
+            Request.Propose<R> oldest = open.values().iterator().next();
+            if (nowNanos - oldest.deadlineNanos < 0) {
+                break;
+            }
+            failOverdue(oldest, status);
+        }
+        if (open.isEmpty() || (nowNanos - nextScanNanos < 0 && nowNanos - firstDeadlineNanos < 0)) {
+            return List.of();
+        }
+        // A scan in every turn would cost more than the rest of the turn.
+        nextScanNanos = nowNanos + retryNanos / 4;
+        long firstNanos = nowNanos + Long.MAX_VALUE / 2;
+        List<Request.Propose<R>> again = new ArrayList<>();
+        for (Request.Propose<R> proposal : List.copyOf(open.values())) {
+            if (nowNanos - proposal.deadlineNanos >= 0) {
+                // Renumbering moves a command after later ones, so the loop above may have missed it.
+                failOverdue(proposal, status);
+                continue;
+            }
+            firstNanos = proposal.deadlineNanos - firstNanos < 0 ? proposal.deadlineNanos : firstNanos;
+            if (!status.leader().isNone() && proposal.isHeld() && nowNanos - proposal.changedAtNanos >= retryNanos) {
+                again.add(proposal);
+            }
+        }
+        firstDeadlineNanos = firstNanos;
+        return again;
+    }
+
+    private void failOverdue(Request.Propose<R> proposal, RaftStatus status) {
+        fail(
+                proposal,
+                proposal.isHeld()
+                        ? RequestErrors.noLeader(status)
+                        : new OutcomeUnknownException(
+                                "this node did not apply the command in time; it may still take effect later"));
+    }
+
+    /** See {@link OpenRequests#failAll}. */
+    void failAll(Supplier<RaftException> notSubmitted) {
+        for (Request.Propose<R> proposal : open.values()) {
+            proposal.fail(proposal.isHeld() ? notSubmitted.get() : leadershipChangedError(proposal));
+        }
+        open.clear();
+        changed(-weight.get());
+        byIndex.clear();
+        commandBytes = 0;
+    }
+
+    private void fail(Request.Propose<R> proposal, RaftException why) {
+        remove(proposal);
+        releaseCommand(proposal);
+        removeFromIndex(proposal);
+        proposal.fail(why);
+    }
+
+    private void removeFromIndex(Request.Propose<R> proposal) {
+        if (proposal.index != 0) {
+            byIndex.remove(proposal.index, proposal);
+        }
+    }
+
+    private static OutcomeUnknownException leadershipChangedError(Request.Propose<?> proposal) {
+        return new OutcomeUnknownException("leadership changed after the command was submitted in term " + proposal.term
+                + "; it may or may not take effect");
+    }
+
+    long nextDeadline(long nowNanos) {
+        return open.isEmpty() ? Long.MAX_VALUE : Math.min(nowNanos + retryNanos, firstDeadlineNanos);
+    }
+}

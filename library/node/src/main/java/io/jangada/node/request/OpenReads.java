@@ -1,0 +1,201 @@
+package io.jangada.node.request;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Effects;
+import io.jangada.core.step.Refusal;
+import io.jangada.node.NodeConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads of this node's clients that have not been passed to the applier yet. Reads change nothing, so they are
+ * repeated until their deadline.
+ *
+ * <p>A read is <em>confirmed</em> when the index is known that the state machine must have applied. The latest
+ * confirmation by a majority is kept, because it also serves reads with {@link ReadLevel.BoundedStale}: a state machine
+ * that has applied this index contains everything that was acknowledged before the confirmed read arrived.
+ */
+public final class OpenReads {
+    private final Map<Long, Request.Read<?>> open = new LinkedHashMap<>();
+    /** The open reads that are confirmed at an index that this node has not committed yet. */
+    private final PriorityQueue<Request.Read<?>> confirmed =
+            new PriorityQueue<>(Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
+
+    private long retryNanos;
+    private final int maxOpen;
+    private long nextScanNanos;
+    /** A lower bound of the open deadlines, which need not be in order of arrival; valid if any read is open. */
+    private long firstDeadlineNanos;
+
+    private boolean anyConfirmed;
+    /** The arrival time and the index of the latest read that a majority has confirmed. */
+    private long lastArrivedAtNanos;
+
+    private long lastIndex;
+
+    OpenReads(NodeConfig config) {
+        configure(config);
+        this.nextScanNanos = Long.MIN_VALUE / 2;
+        this.maxOpen = config.raft().limits().maxPendingReads();
+    }
+
+    void configure(NodeConfig config) {
+        retryNanos = config.raft().timing().electionTimeoutMinNanos();
+    }
+
+    public boolean hasRoom() {
+        return open.size() < maxOpen;
+    }
+
+    void add(long id, Request.Read<?> read, long nowNanos) {
+        read.id = id;
+        read.arrivedAtNanos = nowNanos;
+        if (open.isEmpty() || read.deadlineNanos - firstDeadlineNanos < 0) {
+            firstDeadlineNanos = read.deadlineNanos;
+        }
+        open.put(id, read);
+        if (anyConfirmed && read.level() instanceof ReadLevel.BoundedStale stale) {
+            long lagNanos = Math.min(TimeUnit.NANOSECONDS.convert(stale.maxLag()), Long.MAX_VALUE / 4);
+            if (nowNanos - lastArrivedAtNanos <= lagNanos) {
+                // The process may be paused after it has read the clock, so the applier checks the lag again.
+                confirm(read, lastIndex, lastArrivedAtNanos + lagNanos + 1);
+            }
+        }
+    }
+
+    private void confirm(Request.Read<?> read, long index, long validUntilNanos) {
+        read.confirmed(index, validUntilNanos);
+        confirmed.add(read);
+    }
+
+    /**
+     * Records that a majority or a lease has confirmed a read. It stays open until this node has committed the index.
+     */
+    public void confirmed(Effects.ReadReady ready) {
+        Request.Read<?> read = open.get(ready.requestId());
+        if (read == null || read.confirmed) {
+            return;
+        }
+        confirm(read, ready.index(), ready.validUntilNanos());
+        // A confirmation by a lease depends on the clocks of other nodes, which a read with bounded lag must not.
+        if (ready.validUntilNanos() == Effects.ReadReady.FOR_EVER
+                && (!anyConfirmed || read.arrivedAtNanos - lastArrivedAtNanos > 0)) {
+            anyConfirmed = true;
+            lastArrivedAtNanos = read.arrivedAtNanos;
+            lastIndex = ready.index();
+        }
+    }
+
+    /**
+     * Removes and returns a read whose index has been passed to the applier, or returns null if there is none.
+     *
+     * @param passedTo the last index that has been passed to the applier
+     */
+    public Request.@Nullable Read<?> takeReached(long passedTo) {
+        Request.Read<?> next = confirmed.peek();
+        if (next == null || next.readIndex > passedTo) {
+            return null;
+        }
+        confirmed.remove();
+        open.remove(next.id);
+        return next;
+    }
+
+    void refused(Effects.Refused refused, long nowNanos) {
+        Request.Read<?> read = open.get(refused.requestId());
+        if (read == null) {
+            return;
+        }
+        if (read.confirmed) {
+            return; // The answer to a repetition; the first submission has succeeded.
+        }
+        if (refused.reason() == Refusal.NOT_LEADER || refused.reason() == Refusal.NOT_NOW) {
+            read.held(nowNanos);
+        } else {
+            fail(read, RequestErrors.of(refused));
+        }
+    }
+
+    /** Returns the unconfirmed reads if there is a leader: the previous one may not answer. */
+    List<Request.Read<?>> leadershipChanged(NodeId leader) {
+        return leader.isNone()
+                ? List.of()
+                : open.values().stream().filter(read -> !read.confirmed).toList();
+    }
+
+    /** Fails overdue reads. Returns those to submit again. */
+    public List<Request.Read<?>> expire(RaftStatus status, long nowNanos) {
+        NodeId leader = status.leader();
+        while (!open.isEmpty()) {
+            Request.Read<?> oldest = open.values().iterator().next();
+            if (nowNanos - oldest.deadlineNanos < 0) {
+                break;
+            }
+            failOverdue(oldest, status);
+        }
+        if (open.isEmpty() || (nowNanos - nextScanNanos < 0 && nowNanos - firstDeadlineNanos < 0)) {
+            return List.of();
+        }
+        // A scan in every turn would cost more than the rest of the turn.
+        nextScanNanos = nowNanos + retryNanos / 4;
+        firstDeadlineNanos = nowNanos + Long.MAX_VALUE / 2;
+        List<Request.Read<?>> again = new ArrayList<>();
+        for (Request.Read<?> read : List.copyOf(open.values())) {
+            if (nowNanos - read.deadlineNanos >= 0) {
+                // A barrier or a restarted read can follow later deadlines, so the loop above may have missed it.
+                failOverdue(read, status);
+                continue;
+            }
+            if (read.deadlineNanos - firstDeadlineNanos < 0) {
+                firstDeadlineNanos = read.deadlineNanos;
+            }
+            if (!leader.isNone() && !read.confirmed && nowNanos - read.changedAtNanos >= retryNanos) {
+                again.add(read);
+            }
+        }
+        return again;
+    }
+
+    private void failOverdue(Request.Read<?> read, RaftStatus status) {
+        String why = RequestErrors.whyNoLeader(status);
+        fail(read, new ReadTimeoutException(why == null ? whyLate(read) + "; known leader: " + status.leader() : why));
+    }
+
+    private static String whyLate(Request.Read<?> read) {
+        return read.confirmed
+                ? "this node did not catch up with index " + read.readIndex + " in time"
+                : "no majority confirmed the read in time";
+    }
+
+    private void fail(Request.Read<?> read, RaftException why) {
+        open.remove(read.id);
+        if (read.confirmed) {
+            confirmed.remove(read);
+        }
+        read.fail(why);
+    }
+
+    /** See {@link OpenRequests#failAll}. */
+    void failAll(Supplier<RaftException> why) {
+        for (Request.Read<?> read : open.values()) {
+            read.fail(why.get());
+        }
+        open.clear();
+        confirmed.clear();
+    }
+
+    long nextDeadline(long nowNanos) {
+        return open.isEmpty() ? Long.MAX_VALUE : Math.min(nowNanos + retryNanos, firstDeadlineNanos);
+    }
+}

@@ -1,0 +1,256 @@
+package io.jangada.node.request;
+
+import io.jangada.api.ReadLevel;
+import io.jangada.api.ResultAt;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.spi.Clock;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.step.Effects;
+import io.jangada.node.observe.CommandBatchEvent;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request of a client of this node. Only the loop's thread uses it, until the loop passes it to the {@code Applier}.
+ */
+public abstract sealed class Request permits Request.Propose, Request.Read, GroupOperation {
+    public final long deadlineNanos;
+    public long id;
+    /** The term in which the request was submitted to the core. */
+    public long term;
+    /** The time at which the request was last submitted or held. */
+    long changedAtNanos;
+
+    private boolean submitted;
+
+    Request(long deadlineNanos) {
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Records that the core has the request, or that it is on its way to the leader. */
+    public void submitted(long inTerm, long nowNanos) {
+        submitted = true;
+        term = inTerm;
+        changedAtNanos = nowNanos;
+    }
+
+    /** Records that no leader accepted the request. It had no effect, so it can be submitted again. */
+    void held(long nowNanos) {
+        submitted = false;
+        changedAtNanos = nowNanos;
+    }
+
+    public boolean isHeld() {
+        return !submitted;
+    }
+
+    public abstract RequestFuture<?> future();
+
+    public void fail(RaftException why) {
+        future().fail(why);
+    }
+
+    /** A command to replicate. */
+    public static final class Propose<R> extends Request implements Inbox.Ordered<R> {
+        private static final byte[] EMPTY = new byte[0];
+
+        /** The weight of the entry of this command. */
+        public final int weight;
+
+        private byte[] command;
+        private final @Nullable Consumer<? super LogPosition> appended;
+        private final AppendListeners listeners;
+        public final RequestFuture<R> future = new RequestFuture<>();
+        /** Completes when the listener has returned, which must precede the result; null if no listener was called. */
+        private @Nullable CompletableFuture<Void> listenerCall;
+
+        /** The next command of the same batch; null if there is none. */
+        private @Nullable Propose<R> next;
+
+        /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
+        long firstId;
+
+        /** True if the command was sent to the leader more than once with the same id. */
+        boolean repeated;
+
+        /** The index that the leader gave to the command; 0 while it is unknown. */
+        public long index;
+
+        /** The term of the entry at {@link #index}. */
+        public long entryTerm;
+
+        /** The time of the call of {@code propose}. */
+        public long createdAtNanos;
+
+        /** The JFR event of the batch that begins with this command; null if there is none. */
+        public @Nullable CommandBatchEvent batch;
+
+        /**
+         * Creates a proposal.
+         *
+         * @param appended the listener for the log position, if there is one
+         * @param listeners calls this listener
+         */
+        public Propose(
+                byte[] command,
+                @Nullable Consumer<? super LogPosition> appended,
+                long deadlineNanos,
+                AppendListeners listeners) {
+            super(deadlineNanos);
+            this.command = command;
+            this.weight = Entry.weightOf(command.length);
+            this.appended = appended;
+            this.listeners = listeners;
+        }
+
+        /** Records that a leader has appended the command at this position. */
+        void appendedAt(long atIndex, long atTerm) {
+            index = atIndex;
+            entryTerm = atTerm;
+            if (appended != null) {
+                listenerCall = listeners.call(appended, new LogPosition(atIndex, atTerm), future);
+            }
+        }
+
+        /** Completes the future, and runs the callbacks of the client on this thread unless the listener still runs. */
+        public void succeed(R result) {
+            if (listenerCall == null) {
+                future.complete(result);
+            } else {
+                listeners.completeAfter(listenerCall, future, result, deadlineNanos);
+            }
+        }
+
+        /** Returns the result with the position of the entry, as a future that ends with that of this command. */
+        public CompletableFuture<ResultAt<R>> resultAt() {
+            CompletableFuture<ResultAt<R>> located = future.newIncompleteFuture();
+            CompletableFuture<?> unused = future.whenComplete((result, failure) -> {
+                if (failure == null) {
+                    located.complete(new ResultAt<>(result, new LogPosition(index, entryTerm)));
+                } else {
+                    located.completeExceptionally(failure);
+                }
+            });
+            return located;
+        }
+
+        /** Adds a command to the batch of this one, directly after it. */
+        void follow(Propose<R> other) {
+            next = other;
+        }
+
+        /** Removes and returns the command that follows in the batch, or returns null. */
+        public @Nullable Propose<R> takeNext() {
+            Propose<R> taken = next;
+            next = null;
+            return taken;
+        }
+
+        public byte[] command() {
+            return command;
+        }
+
+        /** Frees the memory of the command, which is not submitted again. */
+        void releaseCommand() {
+            command = EMPTY;
+        }
+
+        @Override
+        public RequestFuture<?> future() {
+            return future;
+        }
+    }
+
+    /** A query that runs when the state machine has applied enough entries. */
+    public static sealed class Read<Q> extends Request permits AppliedChange {
+        public final RequestFuture<Q> future;
+        private final Supplier<? extends Q> query;
+        private ReadLevel level;
+        /** The time of arrival. The result must include everything that was acknowledged before it. */
+        long arrivedAtNanos;
+        /** The index that the state machine must have applied; valid if {@link #confirmed}. */
+        public long readIndex;
+
+        public boolean confirmed;
+        /** The result is valid only if it exists before this time. */
+        private long validUntilNanos = Effects.ReadReady.FOR_EVER;
+
+        public Read(ReadLevel level, Supplier<? extends Q> query, long deadlineNanos) {
+            this(level, query, deadlineNanos, new RequestFuture<>());
+        }
+
+        private Read(ReadLevel level, Supplier<? extends Q> query, long deadlineNanos, RequestFuture<Q> future) {
+            super(deadlineNanos);
+            this.future = future;
+            this.level = level;
+            this.query = query;
+        }
+
+        public ReadLevel level() {
+            return level;
+        }
+
+        final void confirmed(long index, long untilNanos) {
+            confirmed = true;
+            readIndex = index;
+            validUntilNanos = untilNanos;
+        }
+
+        /** Discards the confirmation. The read is repeated linearizably, which does not depend on clocks. */
+        public void restart() {
+            confirmed = false;
+            validUntilNanos = Effects.ReadReady.FOR_EVER;
+            level = ReadLevel.LINEARIZABLE;
+        }
+
+        /**
+         * Runs the query and completes the future, on the thread that applies commands.
+         *
+         * @return false if the confirmation expired before the query returned. The result is discarded: the process may
+         *     have been paused while another leader was elected and changed the state.
+         */
+        public boolean run(Clock clock) {
+            Q result;
+            try {
+                result = query.get();
+            } catch (Throwable e) {
+                // An Error too: it belongs to the client and must not end the thread that applies commands.
+                future.completeExceptionally(e);
+                return true;
+            }
+            if (validUntilNanos != Effects.ReadReady.FOR_EVER && clock.nanoTime() - validUntilNanos >= 0) {
+                return false;
+            }
+            future.complete(result);
+            return true;
+        }
+
+        @Override
+        public RequestFuture<?> future() {
+            return future;
+        }
+    }
+
+    /** Completes a finished membership change when this node has applied it. It is queued like a read. */
+    public static final class AppliedChange extends Read<MembershipAt> {
+        AppliedChange(GroupOperation.Change change, MembershipAt membership) {
+            super(ReadLevel.LOCAL, () -> membership, change.deadlineNanos, change.future);
+            confirmed(membership.index(), Effects.ReadReady.FOR_EVER);
+        }
+
+        /** Fails with an unknown outcome. The exception for reads would say that the change had no effect. */
+        @Override
+        public void fail(RaftException why) {
+            super.fail(
+                    why instanceof OutcomeUnknownException
+                            ? why
+                            : new OutcomeUnknownException(
+                                    "the change was committed, but this node stopped before it applied the change"));
+        }
+    }
+}

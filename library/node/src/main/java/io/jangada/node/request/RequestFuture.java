@@ -1,0 +1,88 @@
+package io.jangada.node.request;
+
+import io.jangada.node.thread.UserCalls;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The future of a request.
+ *
+ * <p>{@link #complete} and {@link #completeExceptionally} run the callbacks of the user on the calling thread.
+ * {@link #succeed} and {@link #fail} run them on the callback threads of the node, so that a callback cannot block the
+ * caller.
+ *
+ * @param <T> the result
+ */
+public final class RequestFuture<T> extends CompletableFuture<T> {
+    private Executor callbacks = Runnable::run;
+    private @Nullable UserCalls completingCalls;
+    private volatile boolean completing;
+
+    /**
+     * Attaches the threads of a node. Call this before another thread can see the future.
+     *
+     * @param executor runs the callbacks after {@link #succeed} and {@link #fail}
+     * @param calls the user calls of the worker that completes this future. User code that waits for the future in one
+     *     of them would wait forever, so it gets an exception.
+     */
+    public void attach(Executor executor, @Nullable UserCalls calls) {
+        callbacks = executor;
+        completingCalls = calls;
+    }
+
+    /** Returns a future that, like this one, cannot be waited for on the thread that completes it. */
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        RequestFuture<U> derived = new RequestFuture<>();
+        derived.completingCalls = completingCalls;
+        return derived;
+    }
+
+    private void requireOtherThread() {
+        UserCalls calls = completingCalls;
+        if (calls != null && !isDone() && calls.isIn(Thread.currentThread())) {
+            throw new IllegalStateException(
+                    "a callback, query or state machine cannot wait for its node: it runs on the"
+                            + " thread that applies commands, which completes this future. Use thenCompose instead of"
+                            + " join, or wait on another thread");
+        }
+    }
+
+    @Override
+    public T join() {
+        requireOtherThread();
+        return super.join();
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        requireOtherThread();
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        requireOtherThread();
+        return super.get(timeout, unit);
+    }
+
+    public void succeed(@Nullable T result) {
+        completeOnCallbackThread(() -> complete(result));
+    }
+
+    public void fail(Throwable why) {
+        completeOnCallbackThread(() -> completeExceptionally(why));
+    }
+
+    /** Only the first outcome counts. */
+    private void completeOnCallbackThread(Runnable completion) {
+        if (!completing && !isDone()) {
+            completing = true;
+            callbacks.execute(completion);
+        }
+    }
+}

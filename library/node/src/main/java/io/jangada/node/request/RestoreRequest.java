@@ -1,0 +1,49 @@
+package io.jangada.node.request;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.spi.Backup;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** A request to replace the state of the group by a backup. Thread-safe. */
+public final class RestoreRequest {
+    public final RequestFuture<Long> future = new RequestFuture<>();
+    public final long deadlineNanos;
+    private final Backup backup;
+    private final Executor reader;
+    private volatile boolean interrupted;
+
+    public RestoreRequest(Backup backup, Executor reader, long deadlineNanos) {
+        this.backup = requireNonNull(backup, "backup");
+        this.reader = requireNonNull(reader, "reader");
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Asks the loop to end the request in its next turn. */
+    public void interrupt() {
+        interrupted = true;
+    }
+
+    public boolean isInterrupted() {
+        return interrupted || future.isCancelled();
+    }
+
+    /** Starts to read the next piece. The result is empty after the last one. */
+    public CompletableFuture<Optional<Backup.Piece>> read(int maxBytes) {
+        CompletableFuture<Optional<Backup.Piece>> piece = new CompletableFuture<>();
+        try {
+            reader.execute(() -> {
+                try {
+                    piece.complete(Optional.ofNullable(backup.next(maxBytes)));
+                } catch (Throwable e) {
+                    piece.completeExceptionally(e);
+                }
+            });
+        } catch (RuntimeException | Error e) {
+            piece.completeExceptionally(e);
+        }
+        return piece;
+    }
+}

@@ -1,0 +1,129 @@
+package io.jangada.node.thread;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.node.Worker;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a worker that never blocks on the only thread of an executor, which also has other work. */
+public final class ExecutorRunner implements WorkerRunner {
+    private static final long POLL_NANOS = 100_000;
+
+    private final Worker worker;
+    private final Clock clock;
+    private final ScheduledExecutorService executor;
+    private final Runnable step = this::step;
+    private final Runnable afterStep = this::afterStep;
+
+    /** True before the start, and from the submission of a step until {@link #afterStep}. */
+    private final AtomicBoolean busy = new AtomicBoolean(true);
+
+    private volatile boolean signalled;
+    private volatile boolean stopping;
+    private volatile @Nullable Thread running;
+    private @Nullable Future<?> timer;
+    private long timerNanos;
+
+    public ExecutorRunner(Worker worker, Clock clock, ScheduledExecutorService executor) {
+        this.worker = worker;
+        this.clock = clock;
+        this.executor = executor;
+        worker.onWork(this::wake);
+    }
+
+    @Override
+    public void start() {
+        executor.execute(step);
+    }
+
+    private void wake() {
+        if (signalled) {
+            return;
+        }
+        signalled = true;
+        if (busy.compareAndSet(false, true)) {
+            try {
+                executor.execute(step);
+            } catch (RejectedExecutionException e) {
+                // The executor ends after the node is closed, and a closed node fails its requests without a step.
+                stop();
+            }
+        }
+    }
+
+    private void step() {
+        running = Thread.currentThread();
+        try {
+            if (!stopping) {
+                signalled = false;
+                long nowNanos = clock.nanoTime();
+                wakeAt(worker.runOnce(nowNanos), nowNanos);
+                executor.execute(afterStep);
+            }
+        } finally {
+            running = null;
+        }
+    }
+
+    /** Runs after the tasks that the step has submitted, such as writes to sockets. */
+    private void afterStep() {
+        busy.set(false);
+        if (signalled && !stopping && busy.compareAndSet(false, true)) {
+            // An event loop reads its sockets before a scheduled task, but not between tasks that submit each other.
+            Future<?> unused = executor.schedule(step, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** Keeps an earlier timer, because most steps postpone the deadline, and an early step is harmless. */
+    private void wakeAt(long deadlineNanos, long stepNanos) {
+        if (deadlineNanos == Long.MAX_VALUE) {
+            return;
+        }
+        if (deadlineNanos - stepNanos <= 0) {
+            signalled = true;
+        } else if (timer == null || deadlineNanos - timerNanos < 0) {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            timerNanos = deadlineNanos;
+            timer = executor.schedule(this::timerExpired, deadlineNanos - clock.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void timerExpired() {
+        timer = null;
+        wake();
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return Thread.currentThread().equals(running);
+    }
+
+    @Override
+    public void stop() {
+        stopping = true;
+    }
+
+    @Override
+    public boolean awaitEnd(long nanos) {
+        long untilNanos = System.nanoTime() + nanos;
+        while (running != null) {
+            if (untilNanos - System.nanoTime() <= 0) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return true;
+    }
+
+    @Override
+    public @Nullable Thread thread() {
+        return running;
+    }
+}

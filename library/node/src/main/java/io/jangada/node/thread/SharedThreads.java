@@ -1,0 +1,100 @@
+package io.jangada.node.thread;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.node.Worker;
+import io.jangada.node.WorkerPool;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The threads of a {@link WorkerPool}. Thread-safe. */
+public final class SharedThreads {
+    /** The kinds of work. Each has its own threads, so that slow work does not block urgent work. */
+    public enum Kind {
+        LOOP,
+        DISK,
+        SLOW,
+        USER
+    }
+
+    private static final ThreadLocal<@Nullable SharedThreads> OWNER = new ThreadLocal<>();
+
+    private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
+    private final List<ExecutorService> fixed = new ArrayList<>();
+    private final ScheduledThreadPoolExecutor timer;
+    private final GrowingExecutor userCode;
+
+    private SharedThreads(String name, int userThreads) {
+        timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name + "-timer"));
+        timer.setRemoveOnCancelPolicy(true);
+        userCode = new GrowingExecutor(userThreads, named(name + "-user")).watchedBy(timer);
+    }
+
+    /** Starts a pool whose threads have names that begin with this one. */
+    public static SharedThreads start(String name, WorkerPool.Sizes sizes) {
+        SharedThreads pool = new SharedThreads(name, sizes.disks());
+        pool.addThreads(Kind.LOOP, name + "-loop", sizes.loops());
+        pool.addThreads(Kind.DISK, name + "-disk", sizes.disks());
+        pool.addThreads(Kind.SLOW, name + "-slow", sizes.slow());
+        pool.executors.put(Kind.USER, pool.userCode);
+        return pool;
+    }
+
+    /** Starts threads only for timers and listeners. The workers run on this executor. */
+    public static SharedThreads on(String name, Executor executor) {
+        SharedThreads pool = new SharedThreads(name, 1);
+        Executor guarded = new GuardedExecutor(executor, pool.userCode);
+        for (Kind kind : Kind.values()) {
+            pool.executors.put(kind, guarded);
+        }
+        return pool;
+    }
+
+    private void addThreads(Kind kind, String name, int threads) {
+        // Each worker is in the queue at most once, so the number of workers bounds the queue.
+        ExecutorService executor = Executors.newFixedThreadPool(threads, named(name));
+        fixed.add(executor);
+        executors.put(kind, executor);
+    }
+
+    private ThreadFactory named(String name) {
+        AtomicInteger number = new AtomicInteger();
+        return task -> new Thread(
+                () -> {
+                    OWNER.set(this);
+                    task.run();
+                },
+                name + "-" + number.incrementAndGet());
+    }
+
+    /** Returns whether the calling thread belongs to this pool. */
+    public boolean ownsCurrentThread() {
+        return OWNER.get() == this;
+    }
+
+    public WorkerRunner runnerFor(Worker worker, Kind kind, Clock clock) {
+        return new PooledRunner(worker, requireNonNull(executors.get(kind)), timer, clock);
+    }
+
+    /** Returns the executor for listeners and callbacks. */
+    public Executor callbacks() {
+        return userCode;
+    }
+
+    /** Ends each thread after its current step. */
+    public void close() {
+        timer.shutdownNow();
+        fixed.forEach(ExecutorService::shutdown);
+        userCode.close();
+    }
+}

@@ -1,0 +1,94 @@
+package io.jangada.node.thread;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.node.Worker;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one worker on a thread of its own, which sleeps until there is work or a deadline. */
+public final class WorkerThread implements WorkerRunner {
+    private final Worker worker;
+    private final Clock clock;
+    private final Thread thread;
+    private final AtomicBoolean signalled = new AtomicBoolean();
+    private volatile boolean stopping;
+
+    public WorkerThread(Worker worker, Clock clock, String name) {
+        this.worker = worker;
+        this.clock = clock;
+        this.thread = new Thread(this::run, name);
+        worker.onWork(this::wake);
+    }
+
+    @Override
+    public void start() {
+        thread.start();
+    }
+
+    private void wake() {
+        if (!signalled.get() && signalled.compareAndSet(false, true)) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void run() {
+        while (!stopping) {
+            signalled.set(false);
+            // User code may have interrupted this thread. The thread could not sleep then.
+            boolean unused = Thread.interrupted();
+            long deadline = worker.runOnce(clock.nanoTime());
+            // The step may have parked and consumed the permit of stop(), so check the flag again before sleeping.
+            if (!signalled.get() && !stopping) {
+                sleepUntil(deadline);
+            }
+        }
+    }
+
+    private void sleepUntil(long deadlineNanos) {
+        if (deadlineNanos == Long.MAX_VALUE) {
+            LockSupport.park(this);
+        } else {
+            long wait = deadlineNanos - clock.nanoTime();
+            if (wait > 0) {
+                LockSupport.parkNanos(this, wait);
+            }
+        }
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return Thread.currentThread() == thread;
+    }
+
+    @Override
+    public void stop() {
+        stopping = true;
+        LockSupport.unpark(thread);
+    }
+
+    @Override
+    public boolean awaitEnd(long nanos) {
+        long untilNanos = System.nanoTime() + nanos;
+        boolean interrupted = false;
+        long left = nanos;
+        while (thread.isAlive() && left > 0) {
+            try {
+                // At least 1 ms, because join(0) waits without a limit.
+                thread.join(left / 1_000_000 + 1);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+            left = untilNanos - System.nanoTime();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return !thread.isAlive();
+    }
+
+    @Override
+    public @Nullable Thread thread() {
+        return thread.isAlive() ? thread : null;
+    }
+}

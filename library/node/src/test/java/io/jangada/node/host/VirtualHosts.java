@@ -1,0 +1,218 @@
+package io.jangada.node.host;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.Options;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.Group;
+import io.jangada.node.LocalNode;
+import io.jangada.node.MemoryStorage;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.SharedTransport;
+import io.jangada.node.Worker;
+import io.jangada.node.loop.NodeLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.BiPredicate;
+
+/** Hosts in virtual time. As on real threads, a worker runs only after a signal or at its deadline. */
+final class VirtualHosts {
+    static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final long STEP_MILLIS = 10;
+
+    private record Place(long host, long group) {}
+
+    private record Packet(GroupId group, Message message, long atNanos) {}
+
+    private static final class Task {
+        final Place place;
+        final Worker worker;
+        long deadlineNanos;
+        /** True during a step. A test can let time pass in it, as if it blocked. */
+        boolean running;
+
+        Task(Place place, Worker worker) {
+            this.place = place;
+            this.worker = worker;
+            worker.onWork(() -> deadlineNanos = 0);
+        }
+    }
+
+    final Random random;
+    Membership membership = Membership.ofVoters(NodeId.of(1), NodeId.of(2), NodeId.of(3));
+    BiPredicate<GroupId, Message> lost = (group, message) -> false;
+    int maxDelayMillis;
+    long groupMessages;
+    long hostBytes;
+    long loopTurns;
+
+    private final Map<Long, SharedTransport> hosts = new HashMap<>();
+    private final Map<Place, LocalNode<String>> nodes = new LinkedHashMap<>();
+    private final Map<Place, MemoryStorage> storages = new HashMap<>();
+    private final Map<Place, MessageReceiver> receivers = new LinkedHashMap<>();
+    private final List<Task> tasks = new ArrayList<>();
+    private final List<Packet> network = new ArrayList<>();
+    private long nowNanos = Group.MILLISECOND;
+
+    VirtualHosts(long seed) {
+        random = new Random(seed);
+    }
+
+    /** Starts a group on a host, and the host if it does not run. */
+    void start(long host, long group) {
+        Place place = new Place(host, group);
+        Options options = Options.DEFAULT.withLeaseReads(true).withIncarnation(host);
+        Membership initial = membership.isMember(NodeId.of(host)) ? membership : Membership.NONE;
+        RaftConfig raft = new RaftConfig(
+                NodeId.of(host), initial, Timing.DEFAULT, Limits.DEFAULT, SnapshotLimits.DEFAULT, options);
+        Transport transport = hosts.computeIfAbsent(host, this::startHost).forGroup(new GroupId(group));
+        LocalNode<String> node = LocalNode.assemble(
+                NodeConfig.of(raft).withGroup(new GroupId(group)),
+                new LocalNode.Ports(storage(host, group), transport, () -> nowNanos),
+                new Group.RecordingMachine(),
+                random.nextLong());
+        nodes.put(place, node);
+        node.workers().forEach(worker -> tasks.add(new Task(place, worker)));
+    }
+
+    SharedTransport startHost(long host) {
+        SharedTransport shared = SharedTransport.assemble(
+                NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos, random.nextLong());
+        shared.workers().forEach(worker -> tasks.add(new Task(new Place(host, 0), worker)));
+        return shared;
+    }
+
+    void stop(long host, long group) {
+        Place place = new Place(host, group);
+        requireNonNull(nodes.remove(place)).close();
+        tasks.removeIf(task -> task.place.equals(place));
+        requireNonNull(hosts.get(host)).forGroup(new GroupId(group)).close();
+    }
+
+    /** Ends a host without a message to the others. */
+    void kill(long host) {
+        hosts.remove(host);
+        tasks.removeIf(task -> task.place.host() == host);
+        nodes.keySet().removeIf(place -> place.host() == host);
+        receivers.keySet().removeIf(place -> place.host() == host);
+    }
+
+    MemoryStorage storage(long host, long group) {
+        return storages.computeIfAbsent(new Place(host, group), place -> new MemoryStorage());
+    }
+
+    LocalNode<String> node(long host, long group) {
+        return requireNonNull(nodes.get(new Place(host, group)));
+    }
+
+    /** Returns the only host on which a running node leads the group. */
+    long leader(long group) {
+        List<Long> leaders = new ArrayList<>();
+        nodes.forEach((place, node) -> {
+            if (place.group() == group
+                    && node.status().raft().leads()
+                    && node.status().failure() == null) {
+                leaders.add(place.host());
+            }
+        });
+        assertThat(leaders).as("the leaders of group " + group).hasSize(1);
+        return leaders.get(0);
+    }
+
+    void pass(long millis) {
+        settle();
+        for (long passed = 0; passed < millis; passed += STEP_MILLIS) {
+            nowNanos += STEP_MILLIS * Group.MILLISECOND;
+            settle();
+        }
+    }
+
+    private void settle() {
+        for (int round = 0; runOnce(); round++) {
+            if (round == 1_000) {
+                throw new AssertionError("a worker never waits");
+            }
+        }
+    }
+
+    private boolean runOnce() {
+        List<Packet> due = new ArrayList<>();
+        network.removeIf(packet -> packet.atNanos() <= nowNanos && due.add(packet));
+        for (Packet packet : due) {
+            MessageReceiver receiver = receivers.get(
+                    new Place(packet.message().to().value(), packet.group().value()));
+            if (receiver != null) {
+                receiver.receive(packet.message());
+            }
+        }
+        boolean worked = false;
+        for (Task task : tasks) {
+            if (task.deadlineNanos <= nowNanos && !task.running) {
+                worked = true;
+                loopTurns += task.worker instanceof NodeLoop<?> ? 1 : 0;
+                task.deadlineNanos = Long.MAX_VALUE;
+                task.running = true;
+                long next = task.worker.runOnce(nowNanos);
+                task.running = false;
+                task.deadlineNanos = Math.min(task.deadlineNanos, next);
+            }
+        }
+        return worked;
+    }
+
+    private final class Wire implements Transport {
+        private final long host;
+
+        Wire(long host) {
+            this.host = host;
+        }
+
+        /** As with TCP, the peers get no report: the connections of the host stay the same. */
+        @Override
+        public void register(GroupId group, MessageReceiver receiver) {
+            receivers.put(new Place(host, group.value()), receiver);
+            ALL.stream()
+                    .filter(peer -> peer != host)
+                    .forEach(peer -> receiver.peerConnected(NodeId.of(peer), peer, true));
+        }
+
+        @Override
+        public void unregister(GroupId group) {
+            receivers.remove(new Place(host, group.value()));
+        }
+
+        @Override
+        public void send(GroupId group, Message message) {
+            if (group.equals(SharedTransport.HOST_GROUP)) {
+                hostBytes += ((ForwardRequest) message).command().length;
+            } else {
+                groupMessages++;
+            }
+            if (!lost.test(group, message)) {
+                network.add(
+                        new Packet(group, message, nowNanos + random.nextInt(maxDelayMillis + 1) * Group.MILLISECOND));
+            }
+        }
+
+        @Override
+        public void members(GroupId group, Membership current) {}
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,94 @@
+package io.jangada.node.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.error.NodeClosedException;
+import io.jangada.api.error.OverloadedException;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.RaftConfig;
+import io.jangada.node.Group;
+import io.jangada.node.LocalNode;
+import io.jangada.node.MemorySnapshots;
+import io.jangada.node.MemoryStorage;
+import io.jangada.node.NoPeers;
+import io.jangada.node.NodeConfig;
+import io.jangada.node.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A node without a leader keeps its commands open, so that they reach the limits. */
+class CommandAdmissionTest {
+    private static final Duration LONG = Duration.ofHours(1);
+    private static final Duration SHORT = Duration.ofMillis(1);
+
+    private final AtomicLong nowNanos = new AtomicLong();
+    private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+    private final NodeConfig config = NodeConfig.of(RaftConfig.of(EffectHarness.SELF, EffectHarness.MEMBERSHIP));
+    private final LocalNode<String> node = LocalNode.assemble(
+                    config,
+                    new LocalNode.Ports(new MemoryStorage(), new MemorySnapshots(), new NoPeers(), nowNanos::get),
+                    new Group.RecordingMachine(),
+                    1)
+            .startWithLoopOn(loop);
+    private final byte[] mebibyte = new byte[1 << 20];
+
+    @AfterEach
+    void close() {
+        node.close();
+        loop.shutdownNow();
+    }
+
+    /** Returns the number of commands before the first rejection. The loop runs no turn meanwhile. */
+    private int accepted(byte[] command, Duration timeout) throws Exception {
+        return loop.submit(() -> {
+                    int count = 0;
+                    while (!node.proposeOwned(command, timeout).isDone()) {
+                        count++;
+                    }
+                    return count;
+                })
+                .get();
+    }
+
+    private void overloadAndDrain() throws Exception {
+        assertThat(accepted(mebibyte, SHORT)).isEqualTo(Limits.DEFAULT.maxUncommittedBytes() >> 20);
+        loop.submit(() -> node.workers().get(0).runOnce(nowNanos.addAndGet(SHORT.toNanos())))
+                .get();
+    }
+
+    @Test
+    void theLimitForBytesIsLowerDuringAnOverload() throws Exception {
+        overloadAndDrain();
+        assertThat(accepted(mebibyte, LONG)).isEqualTo(4);
+        nowNanos.addAndGet(CommandAdmission.OVERLOAD_NANOS);
+        assertThat(accepted(mebibyte, LONG)).isEqualTo(64 - 4);
+    }
+
+    @Test
+    void theLimitForCommandsIsLowerDuringAnOverload() throws Exception {
+        overloadAndDrain();
+        assertThat(accepted(new byte[1], LONG)).isEqualTo(CommandAdmission.COMMANDS_IN_OVERLOAD);
+    }
+
+    @Test
+    void allKindsOfProposalsAreRejectedAtOnce() throws Exception {
+        accepted(mebibyte, LONG);
+        loop.submit(() -> node.workers().get(0).runOnce(nowNanos.get())).get();
+        byte[] command = new byte[1];
+        List<CompletableFuture<?>> rejected = List.of(
+                node.propose(command),
+                node.proposeForPosition(command),
+                node.proposeAll(List.of(command)).get(0));
+        for (CompletableFuture<?> future : rejected) {
+            assertThat(Outcome.failureOf(future)).isInstanceOf(OverloadedException.class);
+        }
+        node.close();
+        assertThat(Outcome.failureOf(node.propose(command))).isInstanceOf(NodeClosedException.class);
+    }
+}

@@ -1,0 +1,191 @@
+package io.jangada.node.thread;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.node.Worker;
+import io.jangada.node.WorkerPool;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * A pool gives each worker the same guarantees as a thread of its own: one step at a time, no lost signals, exact
+ * deadlines, and a clean end.
+ */
+@Timeout(20)
+class SharedThreadsTest {
+    private static final long MILLISECOND = 1_000_000;
+
+    private final SharedThreads pool = SharedThreads.start("test", new WorkerPool.Sizes(2, 1, 1));
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    private abstract static class Scripted implements Worker {
+        volatile Runnable signal = () -> {};
+
+        @Override
+        public String roleName() {
+            return "scripted";
+        }
+
+        @Override
+        public void onWork(Runnable callback) {
+            signal = callback;
+        }
+    }
+
+    private WorkerRunner runner(Worker worker) {
+        return pool.runnerFor(worker, SharedThreads.Kind.LOOP, System::nanoTime);
+    }
+
+    private static void end(WorkerRunner runner) {
+        runner.stop();
+        assertThat(runner.awaitEnd(10_000 * MILLISECOND)).isTrue();
+    }
+
+    private static void await(CountDownLatch latch) {
+        try {
+            assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void concurrentSignalsCauseNoOverlapAndLoseNoWork() throws InterruptedException {
+        AtomicInteger work = new AtomicInteger();
+        AtomicInteger done = new AtomicInteger();
+        AtomicInteger inside = new AtomicInteger();
+        AtomicInteger overlaps = new AtomicInteger();
+        CountDownLatch all = new CountDownLatch(1);
+        Scripted worker = new Scripted() {
+            @Override
+            public long runOnce(long nowNanos) {
+                if (inside.incrementAndGet() > 1) {
+                    overlaps.incrementAndGet();
+                }
+                int taken = work.getAndSet(0);
+                if (done.addAndGet(taken) == 40_000) {
+                    all.countDown();
+                }
+                inside.decrementAndGet();
+                return Long.MAX_VALUE;
+            }
+        };
+        WorkerRunner runner = runner(worker);
+        runner.start();
+        Thread[] signallers = new Thread[4];
+        for (int i = 0; i < signallers.length; i++) {
+            signallers[i] = new Thread(
+                    () -> {
+                        for (int n = 0; n < 10_000; n++) {
+                            work.incrementAndGet();
+                            worker.signal.run();
+                        }
+                    },
+                    "signaller-" + i);
+            signallers[i].start();
+        }
+        for (Thread signaller : signallers) {
+            signaller.join();
+        }
+        await(all);
+        assertThat(overlaps).hasValue(0);
+        end(runner);
+    }
+
+    @Test
+    void aDeadlineIsKeptAndAnEarlierOneReplacesIt() {
+        CountDownLatch first = new CountDownLatch(1);
+        CountDownLatch steps = new CountDownLatch(3);
+        long began = System.nanoTime();
+        Scripted worker = new Scripted() {
+            @Override
+            public long runOnce(long nowNanos) {
+                steps.countDown();
+                first.countDown();
+                // The first step asks for a pause of an hour, and the step after the signal for a short one.
+                return steps.getCount() == 2 ? nowNanos + 3_600_000 * MILLISECOND : nowNanos + 5 * MILLISECOND;
+            }
+        };
+        WorkerRunner runner = runner(worker);
+        runner.start();
+        await(first);
+        worker.signal.run();
+        await(steps);
+        assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(5 * MILLISECOND);
+        end(runner);
+    }
+
+    @Test
+    void stopWaitsForTheCurrentStepAndBeginsNoOther() throws InterruptedException {
+        CountDownLatch inStep = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        AtomicInteger steps = new AtomicInteger();
+        Scripted worker = new Scripted() {
+            @Override
+            public long runOnce(long nowNanos) {
+                steps.incrementAndGet();
+                inStep.countDown();
+                await(release);
+                return nowNanos;
+            }
+        };
+        WorkerRunner runner = runner(worker);
+        runner.start();
+        await(inStep);
+        worker.signal.run();
+        Thread stopper = new Thread(() -> end(runner), "stopper");
+        stopper.start();
+        while (stopper.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        assertThat(runner.isCurrent()).isFalse();
+        release.countDown();
+        stopper.join(10_000);
+        assertThat(stopper.isAlive()).isFalse();
+        worker.signal.run();
+        assertThat(steps).hasValue(1);
+    }
+
+    @Test
+    void aBlockedWorkerDoesNotBlockOtherKinds() {
+        CountDownLatch release = new CountDownLatch(1);
+        CountDownLatch ran = new CountDownLatch(1);
+        Scripted blocked = new Scripted() {
+            @Override
+            public long runOnce(long nowNanos) {
+                await(release);
+                return Long.MAX_VALUE;
+            }
+        };
+        Scripted prompt = new Scripted() {
+            @Override
+            public long runOnce(long nowNanos) {
+                ran.countDown();
+                return Long.MAX_VALUE;
+            }
+        };
+        WorkerRunner slow = pool.runnerFor(blocked, SharedThreads.Kind.SLOW, System::nanoTime);
+        WorkerRunner disk = pool.runnerFor(prompt, SharedThreads.Kind.DISK, System::nanoTime);
+        slow.start();
+        disk.start();
+        await(ran);
+        release.countDown();
+        slow.stop();
+        disk.stop();
+    }
+
+    @Test
+    void aPoolNeedsThreadsOfEachKind() {
+        assertThatThrownBy(() -> new WorkerPool.Sizes(1, 0, 1)).hasMessageContaining("at least one");
+    }
+}
