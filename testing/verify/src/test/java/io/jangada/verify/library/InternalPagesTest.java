@@ -36,6 +36,7 @@ final class InternalPagesTest {
             "System",
             "Thread",
             "Error",
+            "IllegalArgumentException",
             "StringSplitter",
             "RedundantControlFlow",
             "Http2MultiplexHandler",
@@ -66,6 +67,9 @@ final class InternalPagesTest {
         List<Path> pages = new ArrayList<>(pagesIn(INTERNALS));
         pages.add(SourceTree.root().resolve("ARCHITECTURE.md"));
         pages.add(SourceTree.root().resolve("CONTRIBUTING.md"));
+        // The glossary and the settings join terms of the manual with names in the code.
+        pages.add(SourceTree.root().resolve("docs/concepts.md"));
+        pages.add(SourceTree.root().resolve("docs/library/settings.md"));
         List<String> missing = new ArrayList<>();
         for (Path page : pages) {
             for (String name : missingNames(SourceTree.read(page))) {

@@ -3,6 +3,8 @@ package io.jangada.verify.library;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.verify.SourceTree;
+import io.jangada.verify.process.ServerCommand;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +68,9 @@ final class SnippetsTest {
             }
         }
         assertThat(sources).hasSizeGreaterThan(25);
-        CounterProgram.compile(folder, List.of("-cp", System.getProperty("java.class.path")), sources);
+        String path =
+                ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        CounterProgram.compile(folder, List.of("-cp", path), sources);
     }
 
     private static String asClass(String name, String block) {
