@@ -15,8 +15,14 @@ final class FirstWitness {
     /** Returns whether a change adds the first witness, although one of these peers may be unable to read that. */
     static boolean isTooEarly(Context context, MembershipChange change, List<NodeId> peers) {
         Membership current = context.membership();
-        if (change.steps().stream().noneMatch(FirstWitness::addsWitness)
-                || current.info().values().stream().anyMatch(MemberInfo::isWitness)) {
+        boolean addsFirst = false;
+        for (MembershipStep step : change.steps()) {
+            addsFirst |= addsWitness(step);
+        }
+        for (MemberInfo info : current.info().values()) {
+            addsFirst &= !info.isWitness();
+        }
+        if (!addsFirst) {
             return false;
         }
         ReportedFeatures features = context.features();

@@ -64,9 +64,10 @@ final class PeerIncarnations {
                 info.put(node, known.withIncarnation(incarnation));
             }
         }
-        boolean canSetIdentity = membership.identity() == 0
-                && membership.members().stream()
-                        .allMatch(node -> node.equals(self) || features.has(node, PeerFeature.GROUP_IDENTITY));
+        boolean canSetIdentity = membership.identity() == 0;
+        for (NodeId node : membership.members()) {
+            canSetIdentity &= node.equals(self) || features.has(node, PeerFeature.GROUP_IDENTITY);
+        }
         long identity = canSetIdentity && ownIncarnation != 0 ? identityOf(info) : membership.identity();
         return new Membership(
                 membership.voters(),

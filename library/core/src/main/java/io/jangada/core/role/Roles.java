@@ -107,9 +107,9 @@ public final class Roles {
 
     /** Returns the other members that are known to lack a feature. */
     public List<NodeId> membersWithout(PeerFeature feature) {
-        return context.others().stream()
-                .filter(member -> context.features().lacks(member, feature))
-                .toList();
+        List<NodeId> members = context.others();
+        members.removeIf(member -> !context.features().lacks(member, feature));
+        return members;
     }
 
     /** See {@link RemovalCheck}. */
