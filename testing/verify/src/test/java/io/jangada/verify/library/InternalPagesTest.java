@@ -27,6 +27,11 @@ final class InternalPagesTest {
     /** Matches the name of a property that the simulator checks. It is a string, and not always a class. */
     private static final Pattern PROPERTY = Pattern.compile("\"([A-Z]\\w*)\"");
 
+    /** Matches a class that is a link by reference, and the line that defines the path of such a link. */
+    private static final Pattern REFERENCE = Pattern.compile("\\[`([A-Z]\\w*)`](?![(:])");
+
+    private static final Pattern DEFINITION = Pattern.compile("(?m)^\\[`(\\w+)`]: (.+)$");
+
     /** Words that look like classes of this project but are not. */
     private static final Set<String> NOT_CLASSES = Set.of(
             "Manager",
@@ -99,6 +104,20 @@ final class InternalPagesTest {
         String member = name.group(3) == null ? "" : " " + name.group(3);
         return SOURCES.getOrDefault(name.group(2), List.of()).stream()
                 .anyMatch(source -> source.contains(packageEnd) && source.contains(member));
+    }
+
+    @Test
+    void classesOnThePathOfARequestLinkToTheirFiles() {
+        Path page = INTERNALS.resolve("request-path.md");
+        String text = SourceTree.read(page);
+        List<String> defined = new ArrayList<>();
+        for (MatchResult link : DEFINITION.matcher(text).results().toList()) {
+            assertThat(page.resolveSibling(link.group(2))).isRegularFile().hasFileName(link.group(1) + ".java");
+            defined.add(link.group(1));
+        }
+        assertThat(REFERENCE.matcher(text).results().map(link -> link.group(1)).distinct())
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(defined);
     }
 
     @Test
