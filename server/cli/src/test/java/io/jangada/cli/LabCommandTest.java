@@ -146,31 +146,15 @@ class LabCommandTest {
     }
 
     @Test
-    void inRealTimePublishedFiguresArePrinted() {
+    void inRealTimeTheCpuTimeIsPrinted() {
         labs = new Labs(List.of(
                 passing(LabPart.LOG, "BasicAgree", 20, 4_000, 3), passing(LabPart.LOG, "MyOwn", 1_234, 5_000, 3)));
         assertThat(run("--real", "--seed", "9")).isZero();
         assertThat(out.toString())
                 .contains("Real time, seed 9. Repeat with: ./jangada lab --seed 9 --real")
-                .containsPattern("BasicAgree +3 +\\d\\.\\d / +1\\.6 +20 / +18 +4,000 / +4,572 +3 / +3\\R")
-                .containsPattern("MyOwn +3 +\\d\\.\\d / +- +1,234 / +- +5,000 / +- +3 / +-\\R")
-                .containsPattern("total +\\d\\.\\d / +71\\.7 ")
-                .containsPattern("2 of 2 passed: \\d+\\.\\d s, with \\d+\\.\\d s of CPU\\.")
-                .contains("Larger than the largest published count: BasicAgree, 20 RPCs > 18.");
-    }
-
-    @Test
-    void inRealTimeCountsAreComparedWithPublishedOnes() {
-        labs = new Labs(List.of(passing(LabPart.LOG, "BasicAgree", 18, 4_572, 3)));
-        assertThat(run("--real")).isZero();
-        assertThat(out.toString()).contains("No count of RPCs or bytes exceeds the largest published one.");
-    }
-
-    @Test
-    void countsOfKeyValueLabsAreNotCompared() {
-        labs = new Labs(List.of(passing(LabPart.KV, "Basic4A", 1_000_000, 4_572, 3)));
-        assertThat(run("--real")).isZero();
-        assertThat(out.toString()).contains("1,000,000 /  4,576").doesNotContain("published count", "published one");
+                .containsPattern("BasicAgree +3 +\\d+\\.\\d +20 +4,000 +3\\R")
+                .containsPattern("total +\\d+\\.\\d +1,254 +9,000 +6\\R")
+                .containsPattern("2 of 2 passed: \\d+\\.\\d s, with \\d+\\.\\d s of CPU\\.");
     }
 
     @Test

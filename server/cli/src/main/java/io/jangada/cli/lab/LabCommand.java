@@ -67,11 +67,7 @@ public final class LabCommand implements Callable<Integer> {
             description = "Run each scenario N times, with consecutive seeds (default: ${DEFAULT-VALUE}).")
     private int times;
 
-    @Option(
-            names = "--real",
-            description =
-                    "Run in real time, with threads, one scenario after the other. Prints the published figures of the"
-                            + " course beside ours.")
+    @Option(names = "--real", description = "Run in real time, with threads, one scenario after the other.")
     private boolean real;
 
     @Option(
@@ -109,7 +105,7 @@ public final class LabCommand implements Callable<Integer> {
         }
         Long given = seed;
         long first = given == null ? ThreadLocalRandom.current().nextLong(1, MAX_RANDOM_SEED) : given;
-        LabPlan plan = new LabPlan(labs, words, chosen, real ? LabMode.REAL : LabMode.VIRTUAL, first, times);
+        LabPlan plan = new LabPlan(words, chosen, real ? LabMode.REAL : LabMode.VIRTUAL, first, times);
         Path file = trace;
         TracedRun traced = file == null ? null : TracedRun.of(plan, file);
         LabReport report =

@@ -1,30 +1,21 @@
 package io.jangada.cli.lab;
 
 import io.jangada.testkit.lab.LabMode;
-import io.jangada.testkit.lab.LabPart;
 import io.jangada.testkit.lab.Scenario;
-import io.jangada.testkit.lab.course.Labs;
-import java.util.HashSet;
 import java.util.List;
 
 /**
  * The runs that the user requested.
  *
- * @param labs all existing scenarios
  * @param words the names of parts and scenarios on the command line; empty for all scenarios
  * @param scenarios the scenarios to run
  * @param seed the seed of the first run of each scenario; each next run uses the next number
  * @param times the number of runs of each scenario
  */
-record LabPlan(Labs labs, List<String> words, List<Scenario> scenarios, LabMode mode, long seed, int times) {
+record LabPlan(List<String> words, List<Scenario> scenarios, LabMode mode, long seed, int times) {
 
     boolean isReal() {
         return mode == LabMode.REAL;
-    }
-
-    /** Returns true if all scenarios of the part will run. */
-    boolean isComplete(LabPart part) {
-        return new HashSet<>(scenarios).containsAll(labs.of(part));
     }
 
     /** Returns the number of concurrent runs. In real time it is 1, because runs would slow down each other. */

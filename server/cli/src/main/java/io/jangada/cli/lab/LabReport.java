@@ -3,14 +3,12 @@ package io.jangada.cli.lab;
 import io.jangada.testkit.lab.LabPart;
 import io.jangada.testkit.lab.Scenario;
 import io.jangada.testkit.lab.Scenario.Outcome;
-import io.jangada.testkit.lab.course.Published;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
 
@@ -47,11 +45,6 @@ final class LabReport {
         out.println((plan.isReal() ? "Real time" : "Virtual time") + ", seed " + plan.seed()
                 + (plan.times() > 1 ? " and the following ones; the figures are the largest of all runs" : "")
                 + ". Repeat with: " + plan.command());
-        if (plan.isReal()) {
-            out.println("After each slash: the largest figure in the sample outputs that the course published.");
-            out.println("SnapshotAllCrash and SnapshotInit have two passes. Like the samples, we print the figures of"
-                    + " one: the larger ones.");
-        }
         out.flush();
     }
 
@@ -111,9 +104,7 @@ final class LabReport {
                     finished.stream()
                             .mapToLong(tally -> tally.largest().agreements())
                             .sum());
-            OptionalDouble published =
-                    plan.isComplete(ended) ? OptionalDouble.of(Published.seconds(ended)) : OptionalDouble.empty();
-            out.println(mark("", "") + table.total(seconds(finished), sums, published));
+            out.println(mark("", "") + table.total(seconds(finished), sums));
         }
     }
 
@@ -147,43 +138,7 @@ final class LabReport {
                         + tally.scenario().name() + ", " + (tally.runs() - tally.passed()) + " of " + tally.runs()
                         + "; "
                         + plan.command(tally.scenario(), tally.failedSeeds().get(0))));
-        if (plan.isReal()) {
-            compareWithPublished();
-        }
         out.flush();
-    }
-
-    private void compareWithPublished() {
-        // Clients of the key-value labs send requests as fast as they can, so there a faster Raft has higher counts.
-        List<LabTally> comparable = done.stream()
-                .filter(tally -> tally.scenario().part().compareTo(LabPart.KV) < 0)
-                .toList();
-        if (comparable.isEmpty()) {
-            return;
-        }
-        List<String> larger = new ArrayList<>();
-        for (LabTally tally : comparable) {
-            Published.Largest published = Published.largest(tally.scenario());
-            published
-                    .rpcs()
-                    .ifPresent(
-                            most -> addIfLarger(larger, tally, tally.largest().rpcs(), most, "RPCs"));
-            published
-                    .bytes()
-                    .ifPresent(
-                            most -> addIfLarger(larger, tally, tally.largest().bytes(), most, "bytes"));
-        }
-        out.println(
-                larger.isEmpty()
-                        ? "No count of RPCs or bytes exceeds the largest published one."
-                        : "Larger than the largest published count: " + String.join("; ", larger) + ".");
-    }
-
-    private static void addIfLarger(List<String> larger, LabTally tally, long ours, long most, String what) {
-        if (ours > most) {
-            larger.add(String.format(
-                    Locale.ROOT, "%s, %,d %s > %,d", tally.scenario().name(), ours, what, most));
-        }
     }
 
     private Duration sinceStart() {

@@ -31,7 +31,6 @@ public final class LabCluster {
     private final LabService.Factory services;
     private final List<Server> servers = new ArrayList<>();
     private long ends;
-    private Duration pace = Duration.ZERO;
 
     /** One server, across all its restarts. */
     private static final class Server {
@@ -59,10 +58,13 @@ public final class LabCluster {
         }
     }
 
-    /** Sets the minimum interval between appends to one server, for servers that start from now on. */
-    public void paceAppends(Duration least) {
-        pace = least;
-    }
+    /**
+     * Has no effect.
+     *
+     * @deprecated Servers send each append at once.
+     */
+    @Deprecated
+    public void paceAppends(Duration least) {}
 
     public int size() {
         return servers.size();
@@ -121,7 +123,7 @@ public final class LabCluster {
         LabTime.Consumption channel =
                 time().consumption("consumer-" + number, message -> accept(number, service, message));
         record(number, Change.STARTED);
-        LabRaft raft = LabRaft.make(server.outgoing, number, server.persister, channel, pace);
+        LabRaft raft = LabRaft.make(server.outgoing, number, server.persister, channel);
         // Set the listener in any case, so that a trace does not change the run.
         raft.onStatusChange(status -> recordRole(number, status));
         service.attached(raft);

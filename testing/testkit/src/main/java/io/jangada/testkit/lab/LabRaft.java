@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -39,6 +40,9 @@ public final class LabRaft {
      */
     private static final Duration HOLD_AT_MOST = Duration.ofMillis(1);
 
+    /** {@link HeartbeatLimiter} sends every second heartbeat, so a follower tolerates the loss of one. */
+    private static final Timing TIMING = Timing.ofMillis(50, 300, 450);
+
     private static final SnapshotLimits SNAPSHOTS = new SnapshotLimits(0, 1 << 20, 1L << 30);
     private static final int INBOX_CAPACITY = 8_192;
     private static final int MAX_UNAPPLIED = 100_000;
@@ -54,13 +58,7 @@ public final class LabRaft {
     private final LabTime.RunningNode running;
     private final AtomicBoolean killed = new AtomicBoolean();
 
-    private LabRaft(
-            List<ClientEnd> peers,
-            Persister persister,
-            ApplyChannel channel,
-            Duration pace,
-            long restored,
-            SegmentedLog log)
+    private LabRaft(List<ClientEnd> peers, Persister persister, ApplyChannel channel, long restored, SegmentedLog log)
             throws IOException {
         LabNetwork network = peers.get(0).network();
         NodeId self = persister.node();
@@ -70,21 +68,20 @@ public final class LabRaft {
         this.numbers = new CommandNumbers(log);
         this.snapshots = Persister.openSnapshots(log);
         this.feed = new LabStateMachine(channel, numbers, restored);
-        this.transport = new RpcTransport(self, peers, pace.toNanos());
+        this.transport = new RpcTransport(self, peers);
         LocalNode.Ports ports = new LocalNode.Ports(numbers, snapshots, transport, time.clock());
-        Timing timing = ElectionTimings.of(peers.size(), pace, log.recovered());
         long seed = network.chance("raft " + peers.get(0).name()).next();
-        this.node = LocalNode.assemble(config(self, peers.size(), timing), ports, feed, seed);
+        this.node = LocalNode.assemble(config(self, peers.size()), ports, feed, seed);
         this.running = time.start(node);
     }
 
-    private static NodeConfig config(NodeId self, int servers, Timing timing) {
+    private static NodeConfig config(NodeId self, int servers) {
         List<NodeId> all = new ArrayList<>();
         for (int server = 0; server < servers; server++) {
             all.add(Persister.nodeOf(server));
         }
         Options options = Options.DEFAULT.withForwarding(false).withEarlyStart(true);
-        RaftConfig raft = new RaftConfig(self, Membership.ofVoters(all), timing, Limits.DEFAULT, SNAPSHOTS, options);
+        RaftConfig raft = new RaftConfig(self, Membership.ofVoters(all), TIMING, Limits.DEFAULT, SNAPSHOTS, options);
         return new NodeConfig(
                 raft, GroupId.FIRST, HOLD_AT_MOST, INBOX_CAPACITY, MAX_UNAPPLIED, SnapshotPolicy.ON_REQUEST);
     }
@@ -98,15 +95,6 @@ public final class LabRaft {
      * @param channel receives committed commands in order, from a thread of the node
      */
     public static LabRaft make(List<ClientEnd> peers, int me, Persister persister, ApplyChannel channel) {
-        return make(peers, me, persister, channel, Duration.ZERO);
-    }
-
-    /**
-     * As {@link #make(List, int, Persister, ApplyChannel)}, with a minimum interval between appends to one server. A
-     * longer {@code pace} saves calls but delays agreement.
-     */
-    public static LabRaft make(
-            List<ClientEnd> peers, int me, Persister persister, ApplyChannel channel, Duration pace) {
         if (me < 0 || me >= peers.size() || !persister.node().equals(Persister.nodeOf(me))) {
             throw new IllegalArgumentException("cannot start server " + me + " of " + peers.size()
                     + " with the persister of server " + (persister.node().value() - 1));
@@ -114,10 +102,22 @@ public final class LabRaft {
         try {
             // Read this first: opening the log changes the disk, and the service has restored this snapshot.
             long restored = persister.snapshotIndex();
-            return new LabRaft(peers, persister, channel, pace, restored, persister.openLog());
+            return new LabRaft(peers, persister, channel, restored, persister.openLog());
         } catch (IOException e) {
             throw new UncheckedIOException("server " + me + " cannot open its log or snapshots", e);
         }
+    }
+
+    /**
+     * Starts a server.
+     *
+     * @deprecated The pace has no effect. Use {@link #make(List, int, Persister, ApplyChannel)}.
+     */
+    @Deprecated
+    public static LabRaft make(
+            List<ClientEnd> peers, int me, Persister persister, ApplyChannel channel, Duration pace) {
+        Objects.requireNonNull(pace, "pace");
+        return make(peers, me, persister, channel);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ChangeResponse;
+import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.HeartbeatRequest;
@@ -32,9 +33,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The content is encoded as in the peer protocol, which does not say to which request an answer belongs. This is not
  * needed: each answer is complete in itself. So the next answer goes to the oldest open call of the right kind.
+ *
+ * <p>A lost call is not repeated. The node detects the loss and sends again.
  */
 final class RpcTransport implements Transport, RpcHandler {
     /**
@@ -50,20 +53,11 @@ final class RpcTransport implements Transport, RpcHandler {
      */
     private static final int MAX_OPEN_CALLS = 256;
 
-    /** The number of attempts for a call that the network loses, as in a TCP connection. */
-    private static final int TRIES = 3;
-
-    /** A call that fails within this time was lost. A later failure means that the server is not connected. */
-    private static final long LOSS_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
-
-    /** The maximum duration of a call on a reliable network. */
-    private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
-    /** The maximum duration of a call on an unreliable network that does not lose it. */
-    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
-
-    /** In a group of this size, the majority needs every remaining server when one is away. */
-    private static final int SMALL_GROUP = 3;
+    /**
+     * The time for which a commit notice waits for the next append, which replaces it. The scenario Count allows 42
+     * calls for 12 commands; an append and a notice for each command and follower would be 48.
+     */
+    private static final long NOTICE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The key of the open calls that wait for an answer of this node. */
     private record Slot(NodeId peer, Class<?> kind) {
@@ -83,67 +77,16 @@ final class RpcTransport implements Transport, RpcHandler {
     private final LabTime time;
     private final NodeId self;
     private final List<ClientEnd> peers;
-    private final List<PeerAvailability> availability;
-    private final List<AppendBatcher> batchers;
-    private final List<HeartbeatRetry> heartbeatRetries;
     private final HeartbeatLimiter heartbeatLimiter = new HeartbeatLimiter();
-    private final PreVoteThrottle preVotes;
-    private final boolean isPaced;
-    private final boolean isSmallGroup;
+    private final Map<NodeId, CommitNotice> delayedNotices = new ConcurrentHashMap<>();
     private final Map<Slot, Deque<Consumer<Rpc>>> open = new HashMap<>();
-    private LeaderCommit latestCommit = LeaderCommit.NONE;
     private volatile @Nullable MessageReceiver receiver;
     private volatile boolean closed;
 
-    RpcTransport(NodeId self, List<ClientEnd> peers, long paceNanos) {
+    RpcTransport(NodeId self, List<ClientEnd> peers) {
         this.self = self;
-        this.isPaced = paceNanos > 0;
-        this.isSmallGroup = isPaced && peers.size() == SMALL_GROUP;
         this.peers = List.copyOf(peers);
         this.time = peers.get(0).network().time();
-        this.availability = peers.stream().map(end -> new PeerAvailability()).toList();
-        this.heartbeatRetries = availability.stream()
-                .map(peer -> new HeartbeatRetry(time, peer, heartbeat -> call(heartbeat, 1)))
-                .toList();
-        this.preVotes = new PreVoteThrottle(time, this::sendNow);
-        this.batchers = IntStream.range(0, peers.size())
-                .mapToObj(index -> new AppendBatcher(time, paceNanos, () -> spareNanos(index), this::sendNow))
-                .toList();
-    }
-
-    /**
-     * Returns how long an append to this server may wait for the commit of its entries: as long as the answers of other
-     * servers usually take, if they suffice for a majority. Returns 0 if
-     *
-     * <ul>
-     *   <li>this server's answer is needed for the majority,
-     *   <li>this server is silent: when it returns, it has much to catch up on,
-     *   <li>the network is slow, and the slowest of several answers would decide, or a server is unsteady.
-     * </ul>
-     */
-    private long spareNanos(int index) {
-        long now = time.elapsedNanos();
-        if (!availability.get(index).isAnswering(now)) {
-            return 0;
-        }
-        int missing = peers.size() / 2;
-        long longest = 0;
-        for (int other = 0; other < index && missing > 0; other++) {
-            if (other != indexOf(self) && availability.get(other).isAnswering(now)) {
-                missing--;
-                longest = Math.max(longest, availability.get(other).callNanos());
-            }
-        }
-        boolean isSlow = longest > QUICK_NANOS;
-        if (missing > 0 || (isSlow && (!isSmallGroup || isAnyUnsteady()))) {
-            return 0;
-        }
-        return isSlow ? SLOW_NANOS : QUICK_NANOS + 3 * longest;
-    }
-
-    private boolean isAnyUnsteady() {
-        long now = time.elapsedNanos();
-        return availability.stream().anyMatch(peer -> peer.isUnsteady(now));
     }
 
     @Override
@@ -158,87 +101,27 @@ final class RpcTransport implements Transport, RpcHandler {
 
     @Override
     public void send(GroupId group, Message message) {
-        LeaderCommit heard = new LeaderCommit(message.term(), AppendBatcher.commitIn(message));
-        if (isNewCommit(heard)) {
-            batchers.forEach(batcher -> batcher.committed(heard.term(), heard.commit()));
-        }
-        if (isSmallGroup && message instanceof HeartbeatRequest heartbeat) {
-            heartbeatRetries.get(indexOf(message.to())).heartbeatMade(heartbeat);
-        }
-        if (message instanceof PreVoteResponse answer && answer.granted()) {
-            preVotes.preVoteGranted();
-        }
-        if (isPaced && message instanceof PreVoteRequest question) {
-            preVotes.ask(question);
-        } else if (!(message instanceof HeartbeatRequest heartbeat) || goesOut(heartbeat)) {
-            batchers.get(indexOf(message.to())).send(message);
-        }
-    }
-
-    private boolean goesOut(HeartbeatRequest heartbeat) {
-        return !isPaced
-                || heartbeatLimiter.permits(heartbeat, isAnyCallDue(), time.elapsedNanos())
-                || batchers.get(indexOf(heartbeat.to())).isNewCommit(heartbeat);
-    }
-
-    /** Returns whether an answering server has not been called for a while, or no server answers. */
-    private boolean isAnyCallDue() {
-        boolean isAnyThere = false;
-        for (int index = 0; index < peers.size(); index++) {
-            if (index != indexOf(self) && availability.get(index).isAnswering(time.elapsedNanos())) {
-                isAnyThere = true;
-                if (batchers.get(index).uncalledNanos() >= HeartbeatLimiter.LEAST_NANOS) {
-                    return true;
-                }
-            }
-        }
-        return !isAnyThere;
-    }
-
-    private synchronized boolean isNewCommit(LeaderCommit heard) {
-        boolean isNew = heard.commit() >= 0 && latestCommit.isOlderThan(heard);
-        latestCommit = isNew ? heard : latestCommit;
-        return isNew;
-    }
-
-    /** Returns the message with the latest commit index, for a repeated call. */
-    private synchronized Message withLatestCommit(Message message) {
-        return message instanceof AppendRequest append
-                        && append.term() == latestCommit.term()
-                        && append.leaderCommit() < latestCommit.commit()
-                ? AppendBatcher.withCommit(append, latestCommit.commit())
-                : message;
-    }
-
-    private void sendNow(Message message) {
-        if (closed) {
-            return;
-        }
         Consumer<Rpc> waiting = takeOpen(new Slot(message.to(), message.getClass()));
-        // Candidates repeat their requests themselves.
-        boolean matters = !(message instanceof VoteRequest || message instanceof PreVoteRequest);
-        if (waiting != null) {
+        if (waiting != null && !closed) {
             waiting.accept(rpcOf(message));
-        } else if (availability.get(indexOf(message.to())).mayCall(matters, time.elapsedNanos())) {
-            call(message, TRIES);
-            if (isUrgent(message)) {
-                call(message, 1);
-            }
+        } else if (message instanceof CommitNotice notice) {
+            delay(notice);
+        } else if (message instanceof AppendRequest) {
+            delayedNotices.remove(message.to());
+            call(message);
+        } else if (!(message instanceof HeartbeatRequest heartbeat)
+                || heartbeatLimiter.permits(heartbeat, time.elapsedNanos())) {
+            call(message);
         }
     }
 
-    /**
-     * Returns whether to call twice at once, so that one of the calls arrives sooner than a single one would. This is
-     * useful on a slow network if one of three servers is unsteady: the third server's answer is then needed for each
-     * commit, and a server that returns has much to catch up on.
-     */
-    private boolean isUrgent(Message message) {
-        boolean isLarge = message instanceof SnapshotRequest request && request.chunk().length > 0;
-        return isSmallGroup
-                && !isLarge
-                && !(message instanceof HeartbeatRequest)
-                && availability.stream().anyMatch(peer -> peer.callNanos() > QUICK_NANOS)
-                && isAnyUnsteady();
+    private void delay(CommitNotice notice) {
+        delayedNotices.put(notice.to(), notice);
+        time.after(NOTICE_DELAY_NANOS, () -> {
+            if (delayedNotices.remove(notice.to(), notice)) {
+                call(notice);
+            }
+        });
     }
 
     private static Rpc rpcOf(Message message) {
@@ -248,59 +131,24 @@ final class RpcTransport implements Transport, RpcHandler {
                 () -> MessageText.of(message));
     }
 
-    private void call(Message message, int tries) {
+    private void call(Message message) {
         if (closed) {
             return;
         }
-        long beganNanos = time.elapsedNanos();
-        var unused = end(message.to()).call(rpcOf(message)).thenAccept(reply -> {
-            long tookNanos = time.elapsedNanos() - beganNanos;
-            boolean lost = reply.isEmpty() && tookNanos < LOSS_NANOS;
-            if (lost && tries > 1 && !closed && (isPaced || !(message instanceof HeartbeatRequest))) {
-                call(withLatestCommit(message), tries - 1);
-            } else if (reply.isPresent()) {
-                availability.get(indexOf(message.to())).answeredAfter(tookNanos);
-                replied(message, reply.get());
-            }
+        ClientEnd end = peers.get((int) (message.to().value() - 1));
+        var unused = end.call(rpcOf(message)).thenAccept(reply -> {
+            reply.ifPresent(answer -> replied(message.to(), answer));
         });
     }
 
-    private static int indexOf(NodeId peer) {
-        return (int) (peer.value() - 1);
-    }
-
-    private ClientEnd end(NodeId peer) {
-        return peers.get(indexOf(peer));
-    }
-
-    private void replied(Message request, Rpc reply) {
-        heard(request.to());
+    private void replied(NodeId from, Rpc reply) {
         if (reply.bytes().length == 0) {
             return;
         }
         try {
-            Message answer = decode(request.to(), reply.bytes());
-            if (request instanceof AppendRequest append
-                    && answer instanceof AppendResponse response
-                    && response.success()
-                    && response.matchIndex() >= AppendBatcher.lastIndexOf(append)) {
-                batchers.get(indexOf(request.to())).answered(append);
-            }
-            if (peers.size() > SMALL_GROUP && answer instanceof PreVoteResponse response && !response.granted()) {
-                preVotes.preVoteRejected();
-            }
-            receive(answer);
+            receive(decode(from, reply.bytes()));
         } catch (RuntimeException e) {
             time.fail(e);
-        }
-    }
-
-    /** Records a message from this peer. If it was silent, the node is notified as after a new connection. */
-    private void heard(NodeId peer) {
-        MessageReceiver present = receiver;
-        if (availability.get(indexOf(peer)).heard(time.elapsedNanos()) && present != null && !closed) {
-            preVotes.peerReturned();
-            present.peerConnected(peer, 0);
         }
     }
 
@@ -310,12 +158,6 @@ final class RpcTransport implements Transport, RpcHandler {
             return;
         }
         Message message = decode(Persister.nodeOf(from), request.bytes());
-        heard(message.from());
-        if (message instanceof AppendRequest
-                || message instanceof HeartbeatRequest
-                || message instanceof SnapshotRequest) {
-            preVotes.leaderHeard();
-        }
         Class<?> answer = answerTo(message);
         if (answer == null) {
             reply.accept(Rpc.EMPTY);

@@ -12,17 +12,17 @@ import org.junit.jupiter.api.Test;
 class HeartbeatLimiterTest {
     private final HeartbeatLimiter limiter = new HeartbeatLimiter();
 
-    private boolean permits(long term, long round, boolean isDue, long millis) {
+    private boolean permits(long term, long round, long millis) {
         HeartbeatRequest heartbeat = new HeartbeatRequest(NodeId.of(1), NodeId.of(2), term, round, 0);
-        return limiter.permits(heartbeat, isDue, millis * 1_000_000);
+        return limiter.permits(heartbeat, millis * 1_000_000);
     }
 
     @Test
     void everyOtherRoundIsSentToAllServers() {
         List<Long> went = new ArrayList<>();
         for (long round = 1; round <= 8; round++) {
-            boolean first = permits(1, round, true, 50 * round);
-            assertThat(permits(1, round, false, 50 * round)).isEqualTo(first);
+            boolean first = permits(1, round, 50 * round);
+            assertThat(permits(1, round, 50 * round)).isEqualTo(first);
             if (first) {
                 went.add(round);
             }
@@ -31,16 +31,9 @@ class HeartbeatLimiterTest {
     }
 
     @Test
-    void aRoundIsSentOnlyIfAServerIsDue() {
-        assertThat(permits(1, 1, false, 50)).isFalse();
-        assertThat(permits(1, 1, true, 50)).isFalse();
-        assertThat(permits(1, 2, true, 100)).isTrue();
-    }
-
-    @Test
     void roundsOfDifferentTermsAreDifferent() {
-        assertThat(permits(1, 1, true, 50)).isTrue();
-        assertThat(permits(2, 1, true, 100)).isFalse();
-        assertThat(permits(3, 1, true, 150)).isTrue();
+        assertThat(permits(1, 1, 50)).isTrue();
+        assertThat(permits(2, 1, 100)).isFalse();
+        assertThat(permits(3, 1, 150)).isTrue();
     }
 }

@@ -11,7 +11,6 @@ import io.jangada.testkit.lab.Scenario;
 import io.jangada.testkit.lab.Scenario.Outcome;
 import io.jangada.testkit.lab.Start;
 import io.jangada.testkit.sim.SimRandom;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,12 +23,6 @@ import java.util.stream.IntStream;
 final class RaftLab {
     /** The time that the course allows for an election. */
     static final long ELECTION_MILLIS = 1_000;
-
-    /**
-     * Less than half of the interval at which the labs check for committed commands. Commands started in this time are
-     * sent together, because the course counts calls.
-     */
-    private static final Duration PACE = Duration.ofMillis(9);
 
     private static final long AGREEMENT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long PROMISE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -96,7 +89,6 @@ final class RaftLab {
 
     void setReliable(boolean reliable) {
         cluster.network().setReliable(reliable);
-        cluster.paceAppends(PACE);
     }
 
     void connect(int... servers) {

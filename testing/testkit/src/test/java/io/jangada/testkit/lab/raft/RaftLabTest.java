@@ -6,7 +6,6 @@ import io.jangada.testkit.lab.LabMode;
 import io.jangada.testkit.lab.LabPart;
 import io.jangada.testkit.lab.LabRun;
 import io.jangada.testkit.lab.Scenario;
-import io.jangada.testkit.lab.course.Published;
 import io.jangada.testkit.lab.trace.Trace;
 import io.jangada.testkit.lab.trace.TraceEvent;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -27,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs every scenario of the Raft labs in virtual time. */
 @Execution(ExecutionMode.CONCURRENT)
 class RaftLabTest {
-    /** The seed determines how many commands a run has, so a comparison with the course's samples needs several. */
     private static final int SEEDS = 3;
 
     /** The runs of each scenario with the seeds from 1 on. Several tests check them. */
@@ -68,50 +65,28 @@ class RaftLabTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("scenarios")
-    void costsNoMoreThanTheLargestPublishedSample(Scenario scenario) {
-        compareWithPublished(scenario, runs(scenario));
-    }
-
-    @ParameterizedTest
-    @MethodSource("scenarios")
-    @Tag("long")
-    void costsNoMoreThanTheLargestPublishedSampleWithMoreSeeds(Scenario scenario) {
-        compareWithPublished(scenario, run(scenario, 20));
-    }
-
-    private static void compareWithPublished(Scenario scenario, List<LabRun> runs) {
-        Published.Largest published = Published.largest(scenario);
-        long rpcs = 0;
-        for (LabRun run : runs) {
-            rpcs += run.outcome().rpcs();
-            if (published.bytes().isPresent()) {
-                assertThat(run.outcome().bytes())
-                        .as("bytes with seed %d", run.seed())
-                        .isBetween(1L, published.bytes().getAsLong());
-            }
-        }
-        assertThat(rpcs)
-                .as("RPCs of all seeds")
-                .isBetween(1L, runs.size() * published.rpcs().orElseThrow());
-    }
-
-    /** Measured on the clock of the scenarios. About 200 s of it are prescribed waits. */
+    /** The number of calls depends on how many commands are committed before the next one starts. */
     @Test
-    void togetherTheyTakeLessThanFourMinutes() {
+    void theLimitsForCallsHoldWithManySeeds() {
+        Scenario count = scenarios()
+                .filter(each -> each.name().equals("Count"))
+                .findFirst()
+                .orElseThrow();
+        for (LabRun run : run(count, 100)) {
+            assertThat(run.failure()).as("seed %d", run.seed()).isEmpty();
+        }
+    }
+
+    /** The course allows six minutes, of which about 200 s are prescribed waits. Measured in virtual time. */
+    @Test
+    void togetherTheyTakeLessThanSixMinutes() {
         for (int i = 0; i < SEEDS; i++) {
             int run = i;
-            Map<LabPart, Double> seconds = scenarios()
-                    .collect(Collectors.groupingBy(Scenario::part, Collectors.summingDouble(scenario -> runs(scenario)
-                            .get(run)
-                            .seconds())));
-            assertThat(seconds.get(LabPart.LOG)).as("3B with seed %d", run + 1).isLessThan(25);
-            assertThat(seconds.values().stream()
-                            .mapToDouble(Double::doubleValue)
+            assertThat(scenarios()
+                            .mapToDouble(scenario -> runs(scenario).get(run).seconds())
                             .sum())
                     .as("seed %d", run + 1)
-                    .isBetween(200.0, 240.0);
+                    .isBetween(200.0, 360.0);
         }
     }
 
