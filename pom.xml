@@ -85,7 +85,7 @@
     <jangada.test.args></jangada.test.args>
     <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options"</jangada.test.jit>
     <!-- Type and null checks. They take longer than the compilation itself, so only the profile `long` checks tests too. -->
-    <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF</jangada.checks>
+    <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF</jangada.checks>
     <jangada.test.checks>-parameters</jangada.test.checks>
     <!-- What Spotless does: `check` fails the build, `apply` (profile `format`) repairs the sources. -->
     <jangada.format>check</jangada.format>

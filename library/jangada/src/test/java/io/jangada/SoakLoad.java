@@ -7,7 +7,6 @@ import java.util.BitSet;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -38,8 +37,7 @@ final class SoakLoad implements AutoCloseable {
         random = new Random(seed);
         acknowledged = new BitSet(capacity);
         rejected = new BitSet(capacity);
-        Future<?> unused = timer.scheduleWithFixedDelay(
-                this::sendBurst, 0, 1000 * BURST / COMMANDS_PER_SECOND, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::sendBurst, 0, 1000 * BURST / COMMANDS_PER_SECOND, TimeUnit.MILLISECONDS);
     }
 
     private synchronized void sendBurst() {
@@ -81,7 +79,7 @@ final class SoakLoad implements AutoCloseable {
 
     private <T> void track(CompletableFuture<T> request, BiConsumer<T, @Nullable RaftException> outcome) {
         open++;
-        Future<?> unused = request.whenCompleteAsync(
+        request.whenCompleteAsync(
                 (result, failure) -> {
                     synchronized (this) {
                         try {

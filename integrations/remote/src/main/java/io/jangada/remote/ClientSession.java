@@ -54,17 +54,16 @@ final class ClientSession implements Proposer<FrameBody> {
             open();
         } else {
             call.submitted = true;
-            Future<?> unused = session.submit(call.bytes, Duration.ofNanos(nanos))
-                    .whenComplete((reply, failure) -> {
-                        if (failure == null) {
-                            call.executed(reply);
-                        } else if (failure instanceof SessionExpiredException expired && expired.safeToRetry()) {
-                            call.submitted = false;
-                            submit(call);
-                        } else {
-                            call.fail(failure);
-                        }
-                    });
+            session.submit(call.bytes, Duration.ofNanos(nanos)).whenComplete((reply, failure) -> {
+                if (failure == null) {
+                    call.executed(reply);
+                } else if (failure instanceof SessionExpiredException expired && expired.safeToRetry()) {
+                    call.submitted = false;
+                    submit(call);
+                } else {
+                    call.fail(failure);
+                }
+            });
         }
     }
 
@@ -81,14 +80,14 @@ final class ClientSession implements Proposer<FrameBody> {
             return;
         }
         opening = true;
-        Future<?> unused = Session.open(this, client.options(), SessionClock.on(client.loop()))
+        Session.open(this, client.options(), SessionClock.on(client.loop()))
                 .whenComplete((opened, failure) -> opened(opened));
     }
 
     private void opened(@Nullable Session<FrameBody> opened) {
         opening = false;
         if (opened == null) {
-            Future<?> unused = client.after(client.options().maxBackoff().toNanos(), this::open);
+            client.after(client.options().maxBackoff().toNanos(), this::open);
             return;
         }
         session = opened;

@@ -51,12 +51,11 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     void onTick() {}
 
     final void sendPreface() {
-        ChannelFuture unused =
-                channel.writeAndFlush(FrameWriter.preface(channel.alloc().buffer()));
+        channel.writeAndFlush(FrameWriter.preface(channel.alloc().buffer()));
     }
 
     final void send(long request, FrameBody message) {
-        ChannelFuture unused = write(request, message);
+        write(request, message);
     }
 
     /** Sends a message. The future completes when the message uses no memory of this process. */
@@ -91,7 +90,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
         if (!ended) {
             ended = true;
             stopTimer();
-            ChannelFuture unused = channel.close();
+            channel.close();
             onEnd(problem);
         }
     }

@@ -6,7 +6,6 @@ import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
-import java.util.concurrent.Future;
 
 /** Repeats a query until it has a result or its deadline has passed. Runs on the thread of the client. */
 final class ReadRetries {
@@ -47,8 +46,7 @@ final class ReadRetries {
             call.fail(failure.kind().toException(failure.reason()));
         } else {
             last = failure;
-            Future<?> unused =
-                    client.after(Math.min(call.remainingNanos(), client.backoffNanos(attempts)), this::attempt);
+            client.after(Math.min(call.remainingNanos(), client.backoffNanos(attempts)), this::attempt);
         }
     }
 }

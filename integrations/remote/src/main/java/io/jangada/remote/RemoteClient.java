@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -133,7 +132,7 @@ public final class RemoteClient<R> implements AutoCloseable {
         }
         Call call = new Call(bytes.clone(), timeout);
         CompletableFuture<T> future = new CompletableFuture<>();
-        Future<?> unused = call.result.whenComplete((result, failure) -> {
+        call.result.whenComplete((result, failure) -> {
             synchronized (calls) {
                 calls.remove(call);
             }

@@ -5,11 +5,9 @@ import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameType;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.ProtocolException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** The connection of a server to one client. It checks the greeting and the limits, and sends replies. */
@@ -104,7 +102,7 @@ final class ServerConnection extends Connection {
     private void replyLater(long request, CompletableFuture<FrameBody> future, FailureKind withoutMemory) {
         long requestBytes = arrivingBytes;
         arrivingBytes = 0;
-        Future<?> unused = future.thenAccept(reply -> {
+        future.thenAccept(reply -> {
             long replyBytes = MemoryBudget.costOf(
                     reply instanceof FrameBody.Result result ? result.payload().bytes().length : 0);
             if (memory.reserve(replyBytes - requestBytes)) {
@@ -116,9 +114,8 @@ final class ServerConnection extends Connection {
     }
 
     private void reply(long request, FrameBody reply, long reservedBytes) {
-        Network.runUnlessClosed(channel.eventLoop(), () -> {
-            ChannelFuture unused = write(request, reply).addListener(sent -> memory.release(reservedBytes));
-        });
+        Network.runUnlessClosed(
+                channel.eventLoop(), () -> write(request, reply).addListener(sent -> memory.release(reservedBytes)));
     }
 
     private FrameBody noMemory(FailureKind kind) {

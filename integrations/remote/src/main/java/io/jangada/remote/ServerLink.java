@@ -18,7 +18,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,7 +86,7 @@ final class ServerLink {
                 })
                 .connect(hosts.get(0), name.getPort());
         // If no socket can be created, Netty calls the listener on another thread.
-        ChannelFuture unused = dialed.addListener(done -> Network.runUnlessClosed(client.loop(), () -> {
+        dialed.addListener(done -> Network.runUnlessClosed(client.loop(), () -> {
             if (!done.isSuccess() && hosts.size() > 1) {
                 dial(name, hosts.subList(1, hosts.size()));
             } else if (!done.isSuccess()) {
@@ -115,7 +114,7 @@ final class ServerLink {
             LOG.warn("No connection to the server {}: {}", SafeText.escape(address), SafeText.escape(reason));
         }
         problem = reason;
-        Future<?> unused = client.after(client.backoffNanos(++failedConnections), this::connect);
+        client.after(client.backoffNanos(++failedConnections), this::connect);
         onChange.run();
     }
 
@@ -171,7 +170,7 @@ final class ServerLink {
     void close() {
         closed = true;
         if (channel != null) {
-            ChannelFuture unused = channel.close();
+            channel.close();
         }
     }
 }

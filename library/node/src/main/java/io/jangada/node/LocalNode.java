@@ -350,7 +350,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     /** Takes a new snapshot at once, because a follower waits for one and the newest is unreadable. */
     private void replaceSnapshot() {
-        CompletableFuture<SnapshotMeta> unused = takeSnapshot();
+        takeSnapshot();
     }
 
     @Override

@@ -44,7 +44,7 @@ class FoundingTest {
         LocalNode<String> leader = group.elect();
         group.pass(200);
         if (leader != group.node(1)) {
-            CompletableFuture<NodeId> unused = leader.transferLeadership(ONE, Duration.ofSeconds(1));
+            leader.transferLeadership(ONE, Duration.ofSeconds(1));
             group.pass(200);
         }
         assertThat(group.node(1).status().raft().leads()).isTrue();

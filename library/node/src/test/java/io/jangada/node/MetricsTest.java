@@ -97,7 +97,7 @@ class MetricsTest {
         leader.addMetricsListener(metrics);
         List<?> unusedBatch = leader.proposeAll(List.of(Group.bytes("a"), Group.bytes("b")));
         group.settle();
-        CompletableFuture<?> unused = leader.proposeForPosition(Group.bytes("c"));
+        leader.proposeForPosition(Group.bytes("c"));
         group.settle();
         assertThat(metrics.lines).contains("taken 2 0ms", "taken 1 0ms");
     }
@@ -132,7 +132,7 @@ class MetricsTest {
         assertThat(metrics.lines).anyMatch(line -> line.matches("leader " + term + " [0-9]{3,}ms"));
         NodeId follower = group.followerOf(leader).status().raft().self();
         group.cutOff.add(follower);
-        CompletableFuture<String> unused = leader.propose(Group.bytes("a"));
+        leader.propose(Group.bytes("a"));
         metrics.members.clear();
         group.pass(900);
         assertThat(metrics.members).containsExactly(follower.value() + ": 1");
@@ -142,7 +142,7 @@ class MetricsTest {
     void theTransferOfASnapshotIsMeasured() {
         LocalNode<String> leader = group.elect();
         for (int i = 0; i < 100; i++) {
-            CompletableFuture<String> unused = leader.propose(Group.bytes("c" + i));
+            leader.propose(Group.bytes("c" + i));
             group.settle();
         }
         CompletableFuture<SnapshotMeta> taken = leader.takeSnapshot();

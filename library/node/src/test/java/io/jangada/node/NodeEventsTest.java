@@ -162,7 +162,7 @@ class NodeEventsTest {
         LocalNode<String> leader = group.elect();
         Error failure = new AssertionError("test");
         group.machine(idOf(leader)).failWith = failure;
-        CompletableFuture<String> unused = leader.propose(Group.bytes("a"));
+        leader.propose(Group.bytes("a"));
         group.settle();
         leader.close();
         leader.close();

@@ -127,7 +127,7 @@ class OldMembershipsTest {
         observe(group.add(ADDED));
         group.lost = message -> message.from().equals(leads) && !message.to().equals(ADDED);
         MembershipStep step = new MembershipStep.AddLearner(ADDED, MemberInfo.UNKNOWN);
-        CompletableFuture<?> unused = leader.changeMembership(MembershipChange.of(step), Duration.ofSeconds(5));
+        leader.changeMembership(MembershipChange.of(step), Duration.ofSeconds(5));
         group.pass(5_000);
         assertThat(group.node(4).status().raft().currentMembership().isMember(ADDED))
                 .isTrue();

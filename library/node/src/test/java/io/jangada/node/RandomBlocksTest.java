@@ -203,9 +203,7 @@ class RandomBlocksTest {
                     block();
                     return 1;
                 }));
-            case 1 -> {
-                CompletableFuture<?> unused = node.propose(Group.bytes("a")).whenComplete((result, why) -> block());
-            }
+            case 1 -> node.propose(Group.bytes("a")).whenComplete((result, why) -> block());
             case 2 -> sent("blocking listener", node.propose(Group.bytes("b"), position -> block()));
             case 3 -> cutOff.add(NodeId.of(index + 1));
             case 4 -> disks.get(index).hangs = true;

@@ -154,7 +154,7 @@ class RandomFaultsTest {
         open.removeIf(sent -> {
             if (sent.future().isDone()) {
                 ended++;
-                CompletableFuture<?> unused = sent.future().whenComplete((result, failure) -> {
+                sent.future().whenComplete((result, failure) -> {
                     if (failure != null && !(failure instanceof RaftException)) {
                         unexpected.add(failure);
                     }

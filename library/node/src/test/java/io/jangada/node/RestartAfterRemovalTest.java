@@ -88,7 +88,7 @@ class RestartAfterRemovalTest {
             assertThat(leader.propose(Group.bytes("lost"))).isNotDone();
         }
         group.settle();
-        CompletableFuture<MembershipAt> unused = change(new MembershipStep.Demote(id));
+        change(new MembershipStep.Demote(id));
         CompletableFuture<MembershipAt> removed = group.elect()
                 .changeMembership(MembershipChange.of(new MembershipStep.Remove(former)), Duration.ofSeconds(5));
         group.pass(10_000);

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +120,7 @@ final class CommandSender<R> {
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        Future<?> unused = answer.whenComplete((reply, failure) -> {
+        answer.whenComplete((reply, failure) -> {
             if (failure != null) {
                 failed(command, attempt, failure);
             } else if (reply instanceof SessionReply.Refused<R> refused

@@ -1,6 +1,5 @@
 package io.jangada.session;
 
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -49,7 +48,7 @@ public interface SessionClock {
 
             @Override
             public void after(long delayNanos, Runnable task) {
-                Future<?> unused = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+                executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
             }
         };
     }

@@ -100,7 +100,7 @@ final class BulkLink implements Dialer.Events {
     }
 
     private void watchIdle(OutgoingConnection connection, long delayNanos) {
-        var unused = dialer.loop().schedule(() -> closeIfIdle(connection), delayNanos, TimeUnit.NANOSECONDS);
+        dialer.loop().schedule(() -> closeIfIdle(connection), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void closeIfIdle(OutgoingConnection connection) {
@@ -161,7 +161,7 @@ final class BulkLink implements Dialer.Events {
                                 same,
                                 others)));
         pausing = true;
-        var unused = dialer.loop()
+        dialer.loop()
                 .schedule(
                         () -> {
                             pausing = false;

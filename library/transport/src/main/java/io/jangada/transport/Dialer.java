@@ -129,7 +129,7 @@ final class Dialer {
                 })
                 .connect(address);
         channel = connecting.channel();
-        var unused = connecting.addListener(done -> {
+        connecting.addListener(done -> {
             Throwable cause = done.cause();
             if (cause != null && !closed) {
                 events.failed(TransportContext.describe(cause));
@@ -171,7 +171,7 @@ final class Dialer {
         closed = true;
         Channel last = channel;
         if (last != null) {
-            var unused = last.close();
+            last.close();
         }
     }
 }

@@ -67,7 +67,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
             ended = true;
             refused("too many connections have not sent a greeting; the limit is maxPendingHandshakes, "
                     + context.config().limits().maxPendingHandshakes());
-            var unused = ctx.close();
+            ctx.close();
             return;
         }
         long timeoutNanos = context.config().timing().handshakeTimeoutNanos();
@@ -156,7 +156,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
         all.accepted(greeting, this);
         Announcement own = context.directory().announcement();
         announcement = own;
-        var unused = ctx.writeAndFlush(
+        ctx.writeAndFlush(
                 Unpooled.wrappedBuffer(GreetingAnswer.accepted(context.config().incarnation(), own)
                         .encode()),
                 ctx.voidPromise());
@@ -217,7 +217,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
                                 remote,
                                 SafeText.escape(what),
                                 suffix));
-        var unused = ctx.close();
+        ctx.close();
     }
 
     /**
@@ -254,7 +254,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
         if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess() && !ended) {
             ended = true;
             refused("TLS handshake: " + TlsHandshake.explain(handshake.cause()));
-            var unused = ctx.close();
+            ctx.close();
         }
         super.userEventTriggered(ctx, event);
     }
@@ -266,7 +266,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
                     + context.config().timing().handshakeTimeoutMillis()
                     + " ms; only nodes of this cluster may use this port");
         }
-        var unused = ctx.close();
+        ctx.close();
     }
 
     /** Returns the address that the peer reported and the host from which it connected. */
@@ -310,7 +310,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
             ctx.executor().execute(() -> {
                 ended = true;
                 end = why;
-                var unused = ctx.close();
+                ctx.close();
             });
         }
     }
@@ -350,6 +350,6 @@ final class IncomingConnection extends ByteToMessageDecoder {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         end = TransportContext.describe(cause);
-        var unused = ctx.close();
+        ctx.close();
     }
 }

@@ -145,7 +145,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         channelContext = ctx;
         queue = new SendQueue(
                 ctx.channel(), context, bulk ? limits.maxBulkQueueBytesPerPeer() : limits.maxQueueBytesPerPeer());
-        var unused = ctx.writeAndFlush(Unpooled.wrappedBuffer(greeting.encode()), ctx.voidPromise());
+        ctx.writeAndFlush(Unpooled.wrappedBuffer(greeting.encode()), ctx.voidPromise());
         replyTimeout = ctx.executor()
                 .schedule(
                         () -> end(
@@ -224,7 +224,7 @@ final class OutgoingConnection extends ByteToMessageDecoder {
             ending = true;
             end = why;
         }
-        var unused = ctx.close();
+        ctx.close();
     }
 
     private void cancelTimeout() {

@@ -199,7 +199,7 @@ final class PeerLink implements Dialer.Events {
     }
 
     private void dialLater() {
-        var unused = dialer.loop().schedule(dialer::dial, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
+        dialer.loop().schedule(dialer::dial, backoff.nextDelayNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static String since(long nanos) {

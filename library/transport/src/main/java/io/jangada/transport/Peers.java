@@ -168,8 +168,7 @@ final class Peers {
     }
 
     private void scheduleDisconnect(Peer peer, long delayNanos) {
-        var unused =
-                context.threads().next().schedule(() -> disconnectIfInactive(peer), delayNanos, TimeUnit.NANOSECONDS);
+        context.threads().next().schedule(() -> disconnectIfInactive(peer), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private synchronized void disconnectIfInactive(Peer peer) {

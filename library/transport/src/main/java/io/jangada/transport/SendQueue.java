@@ -79,7 +79,7 @@ final class SendQueue {
             boolean waits = delay.mayWait(frame.message(), System.nanoTime());
             if (waits && !pending) {
                 pending = true;
-                var unused = channel.eventLoop().schedule(this::expired, NoticeDelay.MAX_NANOS, TimeUnit.NANOSECONDS);
+                channel.eventLoop().schedule(this::expired, NoticeDelay.MAX_NANOS, TimeUnit.NANOSECONDS);
             }
             return waits;
         }
@@ -175,7 +175,7 @@ final class SendQueue {
         writesOpen++;
         ChannelProgressivePromise promise = channel.newProgressivePromise();
         promise.addListener(watch);
-        var unused = channel.writeAndFlush(buffer, promise);
+        channel.writeAndFlush(buffer, promise);
     }
 
     /**
@@ -212,7 +212,7 @@ final class SendQueue {
         long stallTimeoutNanos = context.config().timing().deadPeerTimeoutNanos();
         long before = progress;
         long unsentBefore = channel.bytesBeforeWritable();
-        var unused = channel.eventLoop()
+        channel.eventLoop()
                 .schedule(
                         () -> {
                             stallWatched = false;

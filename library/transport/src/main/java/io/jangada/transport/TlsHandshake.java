@@ -60,7 +60,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private void fail(ChannelHandlerContext ctx, String why, boolean isPlainText) {
         if (!finished) {
             finished = true;
-            var unused = ctx.close();
+            ctx.close();
             events.failed(why, isPlainText);
         }
     }

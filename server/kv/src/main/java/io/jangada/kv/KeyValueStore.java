@@ -38,7 +38,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -371,7 +370,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         boolean before = diskPressure.isHigh();
         diskPressure.setHigh(isShort);
         if (isShort && !before) {
-            Future<?> unused = reclaimSpace();
+            reclaimSpace();
         }
     }
 

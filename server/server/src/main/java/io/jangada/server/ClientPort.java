@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +75,7 @@ public final class ClientPort implements AutoCloseable {
                     HttpServer.start(eventLoops, addresses, routes, ClientLimits.ofThisMachine(backend.budget()));
             return new ClientPort(server, services, eventLoops, streams, tls);
         } catch (Throwable e) {
-            Future<?> unused = eventLoops.shutdownGracefully();
+            eventLoops.shutdownGracefully();
             if (tls != null) {
                 tls.close();
             }

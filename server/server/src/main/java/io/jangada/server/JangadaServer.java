@@ -41,7 +41,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -240,11 +239,11 @@ public final class JangadaServer implements AutoCloseable {
     private static void announceServing(
             ClusterRequests<KvResponse> requests, ClusterView clusterView, ClientPort clientPort, Runnable serving) {
         long noDeadline = System.nanoTime() + Duration.ofDays(365).toNanos();
-        Future<?> unused = requests.readBarrier(noDeadline, clientPort.timer()).whenComplete((index, failure) -> {
+        requests.readBarrier(noDeadline, clientPort.timer()).whenComplete((index, failure) -> {
             if (failure == null) {
                 // A new cluster needs a moment for leases. A cluster with a member of commit cb6540c serves without
                 // them.
-                Future<?> unusedWait = clusterView
+                clusterView
                         .features()
                         .await(ClusterFeature.LEASES, LEASES_TIMEOUT, clientPort.timer())
                         .thenRun(() -> {

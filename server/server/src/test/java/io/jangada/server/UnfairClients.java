@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Badly behaved clients at 127.0.0.2. They send calls as fast as the server reads them, until they are closed. */
@@ -62,9 +61,9 @@ final class UnfairClients implements AutoCloseable {
             Socket socket = connect(port);
             // Without a reset, the server would still read megabytes of calls after the end.
             socket.setSoLinger(true, 0);
-            Future<?> unusedSender = threads.submit(() -> send(flood, socket.getOutputStream()));
+            threads.submit(() -> send(flood, socket.getOutputStream()));
             if (flood != Flood.WRITES_WITH_UNREAD_ANSWERS) {
-                Future<?> unusedReader = threads.submit(() -> read(socket.getInputStream()));
+                threads.submit(() -> read(socket.getInputStream()));
             }
         }
         for (int i = 0; i < HALF_OPEN; i++) {

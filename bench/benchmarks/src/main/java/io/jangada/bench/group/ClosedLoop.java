@@ -2,7 +2,6 @@ package io.jangada.bench.group;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -58,7 +57,7 @@ final class ClosedLoop {
                 return;
             }
             start = now;
-            Future<?> unused = target.apply(command).whenComplete(this);
+            target.apply(command).whenComplete(this);
         }
 
         @Override

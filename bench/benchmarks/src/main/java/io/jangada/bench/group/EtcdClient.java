@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -128,7 +127,7 @@ final class EtcdClient implements AutoCloseable {
 
     @Override
     public void close() {
-        Future<?> unused = thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+        thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
     private void readAll() {

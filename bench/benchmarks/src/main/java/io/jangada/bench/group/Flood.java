@@ -2,7 +2,6 @@ package io.jangada.bench.group;
 
 import io.jangada.api.error.OverloadedException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -42,7 +41,7 @@ final class Flood {
             BiFunction<@Nullable Object, @Nullable Throwable, Boolean> count = counter(now);
             for (int call = 0; call < CALLS_PER_CLOCK_READ && sent < due; call++, sent++) {
                 // whenComplete would create another exception for each rejection.
-                Future<?> unused = target.apply(command).handle(count);
+                target.apply(command).handle(count);
             }
             if (sent == due) {
                 LockSupport.parkNanos(PAUSE_NANOS);

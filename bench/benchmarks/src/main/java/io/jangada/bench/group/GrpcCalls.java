@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP/2 streams of a {@link GrpcConnection}, with flow control. Used only by its event loop. */
@@ -97,7 +96,7 @@ final class GrpcCalls extends Http2FrameAdapter {
         if (out.isReadable()) {
             ByteBuf frames = channel.alloc().ioBuffer(out.readableBytes()).writeBytes(out);
             out.clear();
-            Future<?> unused = channel.writeAndFlush(frames, channel.voidPromise());
+            channel.writeAndFlush(frames, channel.voidPromise());
         }
     }
 

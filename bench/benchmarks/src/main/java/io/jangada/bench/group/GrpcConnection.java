@@ -42,12 +42,12 @@ final class GrpcConnection {
         channel = new NioSocketChannel();
         channel.pipeline().addLast(new Input());
         // The event loop uses the fields from here on.
-        Future<?> unusedRegistration = loop.register(channel).syncUninterruptibly();
+        loop.register(channel).syncUninterruptibly();
         ChannelFuture connected = channel.connect(new InetSocketAddress(NetUtil.LOCALHOST4, port))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         Future<?> watch =
                 loop.scheduleWithFixedDelay(this::checkProgress, SILENCE_SECONDS, SILENCE_SECONDS, TimeUnit.SECONDS);
-        Future<?> unused = channel.closeFuture().addListener(closed -> {
+        channel.closeFuture().addListener(closed -> {
             watch.cancel(false);
             calls.fail(new IOException("the connection to port " + port + " is closed", connected.cause()));
         });
@@ -96,7 +96,7 @@ final class GrpcConnection {
 
     private void fail(Throwable problem) {
         calls.fail(problem);
-        Future<?> unused = channel.close();
+        channel.close();
     }
 
     private final class Input extends ByteToMessageDecoder {

@@ -105,7 +105,7 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
                 Socket server = listener.accept()) {
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
-            Future<?> unused = threads.submit(() -> server.getInputStream().transferTo(server.getOutputStream()));
+            threads.submit(() -> server.getInputStream().transferTo(server.getOutputStream()));
             byte[] message = new byte[SMALL_BYTES];
             DataInputStream echo = new DataInputStream(client.getInputStream());
             Latencies latencies = new Latencies();

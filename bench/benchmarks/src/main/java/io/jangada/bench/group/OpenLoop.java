@@ -1,7 +1,6 @@
 package io.jangada.bench.group;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -29,7 +28,7 @@ final class OpenLoop {
                 LockSupport.parkNanos(wait);
             }
             free.acquire();
-            Future<?> unused = target.apply(command).whenComplete((result, problem) -> {
+            target.apply(command).whenComplete((result, problem) -> {
                 latencies.ended(System.nanoTime() - due, problem);
                 free.release();
             });

@@ -19,7 +19,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +43,7 @@ final class GrpcConnectionTest {
 
     @AfterEach
     void close() {
-        Future<?> unused = thread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        thread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         server.shutdownNow();
     }
 

@@ -175,7 +175,7 @@ final class RestoreSteps {
     private void readPiece() {
         piece = request.read(pieceBytes);
         if (!piece.isDone()) {
-            CompletableFuture<?> unused = piece.whenComplete((read, failure) -> inbox.wake());
+            piece.whenComplete((read, failure) -> inbox.wake());
         }
     }
 
@@ -225,7 +225,7 @@ final class RestoreSteps {
         if (durable < lastIndex) {
             return false;
         }
-        CompletableFuture<?> unused = verdict.whenComplete((accepted, failure) -> inbox.wake());
+        verdict.whenComplete((accepted, failure) -> inbox.wake());
         applier.tryBackup(new StateRestorer.Trial(lastIndex, holdNanos, verdict));
         step = Step.TRY;
         return true;

@@ -60,7 +60,7 @@ public final class AppendListeners {
         if (!listener.isDone()) {
             held.add(new HeldResult<>(future, result, deadlineNanos));
         }
-        CompletableFuture<Void> unused = listener.thenRun(() -> future.complete(result));
+        listener.thenRun(() -> future.complete(result));
     }
 
     /** Delivers the results whose deadline has passed although their listener has not returned. */

@@ -129,7 +129,7 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** Returns the result with the position of the entry, as a future that ends with that of this command. */
         public CompletableFuture<ResultAt<R>> resultAt() {
             CompletableFuture<ResultAt<R>> located = future.newIncompleteFuture();
-            CompletableFuture<?> unused = future.whenComplete((result, failure) -> {
+            future.whenComplete((result, failure) -> {
                 if (failure == null) {
                     located.complete(new ResultAt<>(result, new LogPosition(index, entryTerm)));
                 } else {

@@ -75,7 +75,7 @@ public final class ExecutorRunner implements WorkerRunner {
         busy.set(false);
         if (signalled && !stopping && busy.compareAndSet(false, true)) {
             // An event loop reads its sockets before a scheduled task, but not between tasks that submit each other.
-            Future<?> unused = executor.schedule(step, 0, TimeUnit.NANOSECONDS);
+            executor.schedule(step, 0, TimeUnit.NANOSECONDS);
         }
     }
 

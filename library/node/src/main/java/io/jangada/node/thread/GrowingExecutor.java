@@ -29,7 +29,7 @@ final class GrowingExecutor implements Executor {
 
     /** Adapts the number of threads until the timer is shut down. */
     GrowingExecutor watchedBy(ScheduledExecutorService timer) {
-        var unused = timer.scheduleWithFixedDelay(this::adapt, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::adapt, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return this;
     }
 

@@ -133,7 +133,7 @@ class IdleGroupsTest {
                 }
             }
         });
-        CompletableFuture<String> unused = write(leader, 1);
+        write(leader, 1);
         assertThat(hosts.leader(1)).isNotEqualTo(leader);
     }
 
@@ -247,7 +247,7 @@ class IdleGroupsTest {
         hosts.start(1, 1);
         hosts.start(2, 1);
         hosts.pass(4_000);
-        CompletableFuture<Void> unused = hosts.node(hosts.leader(1), 1).stepDown();
+        hosts.node(hosts.leader(1), 1).stepDown();
         hosts.pass(1_200);
         hosts.start(3, 1);
         assertBecomesIdle();
@@ -309,7 +309,7 @@ class IdleGroupsTest {
         List<CompletableFuture<Boolean>> reads = new ArrayList<>();
         for (int step = 0; step < 30; step++) {
             injectFault(hosts.random);
-            CompletableFuture<?> unused = hosts.node(1 + hosts.random.nextInt(3), 1)
+            hosts.node(1 + hosts.random.nextInt(3), 1)
                     .proposeForPosition(Group.bytes("a"))
                     .thenAccept(result ->
                             acknowledged.accumulateAndGet(result.position().index(), Math::max));

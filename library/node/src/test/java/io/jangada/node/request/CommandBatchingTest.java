@@ -71,7 +71,7 @@ class CommandBatchingTest {
     @Test
     void anOperationEndsTheWait() {
         assertThat(proposalWakesTheLoop(1)).isFalse();
-        CompletableFuture<Void> unused = node.stepDown();
+        node.stepDown();
         assertThat(appendedInTurn()).isOne();
     }
 

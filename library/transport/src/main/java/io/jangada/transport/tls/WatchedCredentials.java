@@ -67,7 +67,7 @@ public final class WatchedCredentials implements AutoCloseable {
     public static WatchedCredentials open(String use, TlsFiles files) throws IOException {
         WatchedCredentials opened = open(use, files, Instant::now);
         long millis = INTERVAL.toMillis();
-        var unused = opened.timer.scheduleWithFixedDelay(opened::check, millis, millis, TimeUnit.MILLISECONDS);
+        opened.timer.scheduleWithFixedDelay(opened::check, millis, millis, TimeUnit.MILLISECONDS);
         return opened;
     }
 

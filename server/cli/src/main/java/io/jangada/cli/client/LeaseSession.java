@@ -3,7 +3,6 @@ package io.jangada.cli.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,8 +30,7 @@ final class LeaseSession implements AutoCloseable {
         this.lease = granted.getID();
         this.ttlNanos = TimeUnit.SECONDS.toNanos(granted.getTTL());
         this.endNanos = start + ttlNanos;
-        Future<?> unused =
-                renewals.scheduleWithFixedDelay(this::renew, ttlNanos / 3, ttlNanos / 3, TimeUnit.NANOSECONDS);
+        renewals.scheduleWithFixedDelay(this::renew, ttlNanos / 3, ttlNanos / 3, TimeUnit.NANOSECONDS);
     }
 
     long lease() {

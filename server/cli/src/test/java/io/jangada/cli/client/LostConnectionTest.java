@@ -17,7 +17,6 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +25,7 @@ class LostConnectionTest {
     private final Server broken = Server.builder()
             .http(0)
             .service("prefix:/", (context, request) -> {
-                Future<?> unused = request.aggregate().thenRun(() -> {
+                request.aggregate().thenRun(() -> {
                     Channel connection = context.log().partial().channel();
                     connection.unsafe().close(connection.unsafe().voidPromise());
                 });
@@ -59,7 +58,7 @@ class LostConnectionTest {
     @AfterEach
     void close() {
         // Waiting would take two seconds for each server.
-        Future<?> unused = CompletableFuture.allOf(broken.closeAsync(), working.closeAsync());
+        CompletableFuture.allOf(broken.closeAsync(), working.closeAsync());
     }
 
     @Test

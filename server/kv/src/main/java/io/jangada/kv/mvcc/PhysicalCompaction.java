@@ -11,7 +11,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -305,7 +304,7 @@ public final class PhysicalCompaction {
     }
 
     private void repeatReclaim() {
-        Future<?> unused = reclaimSpace();
+        reclaimSpace();
     }
 
     private synchronized boolean isStopped() {

@@ -8,7 +8,6 @@ import io.jangada.server.net.Charge;
 import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
 import io.netty.channel.EventLoop;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -142,7 +141,7 @@ abstract class ClientStream<A> {
         if (!known && now - lastSeenNanos > streams.leaderPatienceNanos()) {
             fail(ServerError.NO_LEADER.status());
         } else if (!ended) {
-            Future<?> unused = eventLoop()
+            eventLoop()
                     .schedule(
                             () -> checkLeader(known ? now : lastSeenNanos), LEADER_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }

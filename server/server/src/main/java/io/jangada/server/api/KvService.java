@@ -31,7 +31,6 @@ import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /**
@@ -163,7 +162,7 @@ final class KvService extends KVGrpc.KVImplBase {
         }
         DeferredResponses.Hold hold = store.responses().hold();
         call.whenEnded(hold::close);
-        Future<?> unused = propose(call, request).whenComplete((outline, failure) -> {
+        propose(call, request).whenComplete((outline, failure) -> {
             if (failure == null) {
                 call.onEventLoop(() -> complete(call, hold, request, Commands.accepted(outline), encode));
             } else {
@@ -225,7 +224,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     private static <T extends MessageLite> void replyAfter(
             UnaryCall<T> call, CompletableFuture<KvResponse> done, Function<KvResponse, T> encode) {
-        Future<?> unused = done.whenComplete((answer, failure) -> {
+        done.whenComplete((answer, failure) -> {
             if (failure == null) {
                 call.executed();
                 call.reply(() -> encode.apply(Commands.accepted(answer)));
@@ -245,13 +244,12 @@ final class KvService extends KVGrpc.KVImplBase {
             here.run();
             return;
         }
-        Future<?> unused = requests.readBarrier(call.deadlineNanos(), call.eventLoop())
-                .whenComplete((index, failure) -> {
-                    if (failure == null) {
-                        here.run();
-                    } else {
-                        call.fail(failure);
-                    }
-                });
+        requests.readBarrier(call.deadlineNanos(), call.eventLoop()).whenComplete((index, failure) -> {
+            if (failure == null) {
+                here.run();
+            } else {
+                call.fail(failure);
+            }
+        });
     }
 }

@@ -76,7 +76,7 @@ final class LeaseRenewals {
             }
         };
         // The first stage turns an exception of the others into a failure, after which the next command can follow.
-        Future<?> unused = CompletableFuture.completedFuture(new LeaseRenewRequest(ids))
+        CompletableFuture.completedFuture(new LeaseRenewRequest(ids))
                 .thenCompose(renew -> {
                     Future<?> ignored = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
                     return propose(KvCommands.encode(renew), timer);
@@ -97,9 +97,7 @@ final class LeaseRenewals {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         CompletableFuture<KvResponse> response = requests.proposeUrgently(command, deadlineNanos, timer);
         Future<?> repetition = timer.scheduleWithFixedDelay(
-                () -> {
-                    Future<?> unused = requests.proposeUrgently(command, deadlineNanos, timer);
-                },
+                () -> requests.proposeUrgently(command, deadlineNanos, timer),
                 REPEAT_MILLIS,
                 REPEAT_MILLIS,
                 TimeUnit.MILLISECONDS);

@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +127,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     /** Replies with a linearizable read, which is not done on the event loop because it can be large. */
     private <T extends MessageLite> void read(UnaryCall<T> call, Function<ResponseMeter, T> query) {
         call.step(() -> {
-            Future<?> unused = commands.readBarrier(call).whenComplete((index, failure) -> {
+            commands.readBarrier(call).whenComplete((index, failure) -> {
                 if (failure == null) {
                     call.step(() -> {
                         access.requireUser(call.caller());
@@ -173,7 +172,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             CompletableFuture<Renewal> renewing = renewIfPermitted(id);
             pending++;
             memory.add(Use.WORK, RENEWAL_BYTES);
-            Future<?> unused = renewing.whenComplete((renewal, failure) -> inOrder(() -> {
+            renewing.whenComplete((renewal, failure) -> inOrder(() -> {
                 pending--;
                 memory.add(Use.WORK, -RENEWAL_BYTES);
                 if (hasEnded()) {

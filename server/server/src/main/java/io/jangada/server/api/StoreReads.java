@@ -69,7 +69,7 @@ final class StoreReads {
 
     /** Like {@link #send}, after a read barrier. */
     <T extends MessageLite> void sendAfter(CompletableFuture<?> barrier, UnaryCall<T> call, Supplier<T> answer) {
-        Future<?> unused = barrier.whenComplete((index, failure) -> {
+        barrier.whenComplete((index, failure) -> {
             if (failure == null) {
                 send(call, answer);
             } else {

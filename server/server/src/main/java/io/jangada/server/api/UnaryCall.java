@@ -169,7 +169,7 @@ final class UnaryCall<T extends MessageLite> {
 
     /** When the future completes, sends the response that the function creates from its value, or its failure. */
     <A> void replyAfter(CompletableFuture<A> outcome, Function<A, T> answer) {
-        Future<?> unused = outcome.whenComplete((value, failure) -> {
+        outcome.whenComplete((value, failure) -> {
             if (failure == null) {
                 reply(() -> answer.apply(value));
             } else {

@@ -116,14 +116,14 @@ final class WaitingClients {
         private void renew(Place place, CompletableFuture<Void> first) {
             try {
                 permission.check();
-                Future<?> unused = commands.renew(place.lease(), call.eventLoop());
+                commands.renew(place.lease(), call.eventLoop());
             } catch (KvException e) {
                 first.completeExceptionally(e);
             }
         }
 
         private void leave(Place place) {
-            Future<?> unused = line.leave(place, Caller.SERVER, call.eventLoop());
+            line.leave(place, Caller.SERVER, call.eventLoop());
         }
     }
 }

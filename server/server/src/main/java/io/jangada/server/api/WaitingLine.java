@@ -25,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -153,7 +152,7 @@ final class WaitingLine {
     CompletableFuture<Void> awaitFirst(Place place) {
         Wait wait = new Wait(place);
         wait.check();
-        Future<?> unused = wait.first.whenComplete((nothing, failure) -> wait.check());
+        wait.first.whenComplete((nothing, failure) -> wait.check());
         return wait.first;
     }
 

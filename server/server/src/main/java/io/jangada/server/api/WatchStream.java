@@ -396,7 +396,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private void retrySoon() {
         if (!retryScheduled) {
             retryScheduled = true;
-            Future<?> unused = eventLoop()
+            eventLoop()
                     .schedule(
                             () -> {
                                 retryScheduled = false;

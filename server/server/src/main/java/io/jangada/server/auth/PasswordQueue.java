@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +81,7 @@ final class PasswordQueue {
             needsThread = threads < maxThreads;
             threads += needsThread ? 1 : 0;
         }
-        Future<?> unused = job.result().whenComplete((value, failure) -> remove(job));
+        job.result().whenComplete((value, failure) -> remove(job));
         if (rejected != null) {
             rejected.result().completeExceptionally(new ServerException(Limit.LOGINS));
         }

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -118,7 +117,7 @@ public final class Passwords {
             }
             unfinished.merge(source, 1, Integer::sum);
             CompletableFuture<Boolean> result = queue.submit(connection, this::compare);
-            Future<?> unused = result.whenComplete((matches, failure) -> {
+            result.whenComplete((matches, failure) -> {
                 if (uncounted.getAndSet(false)) {
                     limit.record(source, false);
                 }

@@ -5,7 +5,6 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.RegularCheck;
 import java.time.Duration;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** Extends the validity of the tokens that clients use on this member, for the whole cluster. */
@@ -30,9 +29,8 @@ public final class TokenUpkeep {
 
     void check() {
         // If this fails, the next use of each token repeats it.
-        tokens.extension().ifPresent(extension -> {
-            Future<?> unused =
-                    requests.propose(KvCommands.encode(extension), System.nanoTime() + LIMIT.toNanos(), timer);
-        });
+        tokens.extension()
+                .ifPresent(extension ->
+                        requests.propose(KvCommands.encode(extension), System.nanoTime() + LIMIT.toNanos(), timer));
     }
 }

@@ -8,7 +8,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** A connection with a thread of its own, which also runs the listeners of its calls. Calls have no time limit. */
@@ -32,6 +31,6 @@ public final class EndpointConnection implements AutoCloseable {
     @Override
     public void close() {
         ManagedChannel unusedChannel = channel.shutdownNow();
-        Future<?> unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -10,7 +10,6 @@ import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.KvResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -86,7 +85,7 @@ public final class AlarmUpkeep {
         }
         List<NodeId> voters = clusterView.currentMembership().voters();
         if (corrupt && node.status().raft().leads() && !voters.stream().allMatch(alarms::isCorrupt)) {
-            Future<?> unused = membership.transfer(NodeId.NONE, System.nanoTime() + LIMIT.toNanos(), timer);
+            membership.transfer(NodeId.NONE, System.nanoTime() + LIMIT.toNanos(), timer);
         }
     }
 
@@ -131,16 +130,15 @@ public final class AlarmUpkeep {
             return;
         }
         byte[] command = KvCommands.encode(new AlarmChangeRequest(raise, alarm));
-        Future<?> unused = requests.propose(command, System.nanoTime() + LIMIT.toNanos(), timer)
-                .thenAccept(response -> {
-                    if (response instanceof KvResponse.AlarmChange change && change.changed()) {
-                        String name = clusterView.nameOf(new NodeId(alarm.member()));
-                        if (raise) {
-                            LOG.warn("alarm {} of {}: {}", alarm.type(), name, alarm.detail());
-                        } else {
-                            LOG.info("alarm {} of {} has ended", alarm.type(), name);
-                        }
-                    }
-                });
+        requests.propose(command, System.nanoTime() + LIMIT.toNanos(), timer).thenAccept(response -> {
+            if (response instanceof KvResponse.AlarmChange change && change.changed()) {
+                String name = clusterView.nameOf(new NodeId(alarm.member()));
+                if (raise) {
+                    LOG.warn("alarm {} of {}: {}", alarm.type(), name, alarm.detail());
+                } else {
+                    LOG.info("alarm {} of {} has ended", alarm.type(), name);
+                }
+            }
+        });
     }
 }

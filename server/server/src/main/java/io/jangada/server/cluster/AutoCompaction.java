@@ -9,7 +9,6 @@ import io.jangada.server.config.HistoryLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,7 +77,7 @@ public final class AutoCompaction {
         // Revision 1 is the empty store, so a compaction there would remove nothing.
         if (node.status().raft().leads() && oldest > Math.max(1, store.compactRevision())) {
             byte[] command = KvCommands.encode(store.auth().ofServer(new CompactRequest(oldest, false)));
-            Future<?> unused = requests.propose(command, System.nanoTime() + LIMIT.toNanos(), timer)
+            requests.propose(command, System.nanoTime() + LIMIT.toNanos(), timer)
                     .whenComplete((response, failure) -> log(oldest, response, failure));
         }
     }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -99,7 +98,7 @@ public final class ClusterFeatures {
         } else {
             // The pauses grow, so that a short wait ends promptly and a long one needs few checks.
             long pauseNanos = Math.min(Math.max(MIN_PAUSE_NANOS, waitedNanos / 8), timeoutNanos - waitedNanos);
-            Future<?> unused = timer.schedule(
+            timer.schedule(
                     () -> poll(feature, startNanos, timeoutNanos, timer, available), pauseNanos, TimeUnit.NANOSECONDS);
         }
     }

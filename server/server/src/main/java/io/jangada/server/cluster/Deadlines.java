@@ -2,7 +2,6 @@ package io.jangada.server.cluster;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,7 +24,7 @@ final class Deadlines {
 
     private void schedule(ScheduledExecutorService timer) {
         if (scheduled.compareAndSet(false, true)) {
-            Future<?> unused = timer.schedule(() -> check(timer), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> check(timer), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -8,7 +8,6 @@ import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.TxnRequest;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +70,7 @@ public final class DiskSpaceReclaimer {
         boolean repeat = measure(size);
         LOG.info("the store has freed the disk space of deleted data and now uses {} bytes", size);
         // The node takes no second snapshot of the same entry, and the last one may still have the old files.
-        Future<?> unused = node.propose(NOTHING)
+        node.propose(NOTHING)
                 .handle((response, failure) -> failure)
                 .thenCompose(result -> node.takeSnapshot())
                 .whenComplete((snapshot, failure) -> {
@@ -88,7 +87,7 @@ public final class DiskSpaceReclaimer {
     }
 
     private void reclaimAgain() {
-        Future<?> unused = store.reclaimSpace();
+        store.reclaimSpace();
     }
 
     /** Records the size of the store and returns whether another round may free more. */

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -200,6 +199,6 @@ public final class DivergenceCheck {
 
     /** A command that fails is not repeated: the next mark leads to the same result. */
     private void propose(KvRequest request) {
-        Future<?> unused = requests.propose(KvCommands.encode(request), System.nanoTime() + LIMIT.toNanos(), timer);
+        requests.propose(KvCommands.encode(request), System.nanoTime() + LIMIT.toNanos(), timer);
     }
 }

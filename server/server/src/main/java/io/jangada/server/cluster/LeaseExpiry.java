@@ -6,7 +6,6 @@ import io.jangada.kv.KvCommands;
 import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.KvResponse;
 import java.time.Duration;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 
@@ -53,9 +52,7 @@ public final class LeaseExpiry {
         if (memoryIsShort.getAsBoolean()) {
             leases.postpone(BACKLOG_TIME.toNanos());
         }
-        expired.check(revoke -> {
-            Future<?> unused =
-                    requests.proposeUrgently(KvCommands.encode(revoke), System.nanoTime() + LIMIT.toNanos(), timer);
-        });
+        expired.check(revoke ->
+                requests.proposeUrgently(KvCommands.encode(revoke), System.nanoTime() + LIMIT.toNanos(), timer));
     }
 }

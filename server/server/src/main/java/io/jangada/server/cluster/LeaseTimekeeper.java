@@ -8,7 +8,6 @@ import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
@@ -61,7 +60,7 @@ public final class LeaseTimekeeper {
         List<LeaseRevokeRequest> expired = leases.expired(MAX_PER_PAUSE);
         if (!expired.isEmpty()) {
             // A leader notices late that it has lost its majority, and its entries can be committed after the outage.
-            Future<?> unused = node.readBarrier().thenRun(() -> {
+            node.readBarrier().thenRun(() -> {
                 if (node.status().raft().term() == raft.term()) {
                     expired.forEach(propose);
                 }

@@ -7,7 +7,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.server.config.HttpUrl;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +50,7 @@ public final class MemberAnnouncement {
         if (!now.isMember(clusterView.self())) {
             later();
         } else if (!isKnown(now)) {
-            Future<?> unused = gateway.change(this::plan, System.nanoTime() + LIMIT.toNanos(), timer)
+            gateway.change(this::plan, System.nanoTime() + LIMIT.toNanos(), timer)
                     .whenComplete((done, failure) -> {
                         if (failure == null) {
                             LOG.info("announced this member's name and client URLs to the cluster");
@@ -67,7 +66,7 @@ public final class MemberAnnouncement {
     }
 
     private void checkAgain() {
-        Future<?> unused = timer.schedule(this::look, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        timer.schedule(this::look, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private boolean isKnown(Membership now) {
@@ -99,7 +98,7 @@ public final class MemberAnnouncement {
     /** Schedules the next check. The random part prevents members that start together from repeatedly conflicting. */
     private void later() {
         long jitter = ThreadLocalRandom.current().nextLong(pauseMillis);
-        Future<?> unused = timer.schedule(this::look, pauseMillis + jitter, TimeUnit.MILLISECONDS);
+        timer.schedule(this::look, pauseMillis + jitter, TimeUnit.MILLISECONDS);
         pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
     }
 }

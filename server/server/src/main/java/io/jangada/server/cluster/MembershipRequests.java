@@ -11,7 +11,6 @@ import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -62,7 +61,7 @@ public final class MembershipRequests {
     public CompletableFuture<MembershipAt> add(
             NodeId added, Plan plan, long deadlineNanos, ScheduledExecutorService timer) {
         CompletableFuture<MembershipAt> done = new CompletableFuture<>();
-        Future<?> unused = new RetryingRequest<>(() -> planned(plan, PROMOTION_LIMIT), watch, timer, deadlineNanos)
+        new RetryingRequest<>(() -> planned(plan, PROMOTION_LIMIT), watch, timer, deadlineNanos)
                 .start(deadlines)
                 .whenComplete((membership, failure) -> {
                     if (failure == null) {
@@ -77,8 +76,7 @@ public final class MembershipRequests {
 
     private void lookAgain(NodeId added, CompletableFuture<MembershipAt> done, ScheduledExecutorService timer) {
         if (!done.isDone() && !finishIfAdded(added, done)) {
-            Future<?> unused =
-                    timer.schedule(() -> lookAgain(added, done, timer), LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> lookAgain(added, done, timer), LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

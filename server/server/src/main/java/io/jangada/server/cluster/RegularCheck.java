@@ -1,7 +1,6 @@
 package io.jangada.server.cluster;
 
 import java.time.Duration;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -27,6 +26,6 @@ public final class RegularCheck {
                 LOG.error("cannot {}; trying again in {} ms", purpose, pause.toMillis(), e);
             }
         };
-        Future<?> unused = timer.scheduleWithFixedDelay(guarded, 0, pause.toNanos(), TimeUnit.NANOSECONDS);
+        timer.scheduleWithFixedDelay(guarded, 0, pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

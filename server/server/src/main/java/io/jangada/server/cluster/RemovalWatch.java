@@ -2,7 +2,6 @@ package io.jangada.server.cluster;
 
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -29,7 +28,7 @@ public final class RemovalWatch {
 
     /** Starts the checks. */
     public void begin() {
-        Future<?> unused = timer.schedule(this::look, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        timer.schedule(this::look, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void look() {

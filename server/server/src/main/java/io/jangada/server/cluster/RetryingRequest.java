@@ -17,7 +17,6 @@ import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -82,7 +81,7 @@ final class RetryingRequest<T> {
         }
         long seen = watch.generation();
         inFlight = true;
-        Future<?> unused = action.get().whenComplete((value, failure) -> {
+        action.get().whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else {
@@ -95,7 +94,7 @@ final class RetryingRequest<T> {
         if (failure instanceof NotLeaderException || failure instanceof ReadTimeoutException) {
             inFlight = false;
             if (watch.leaderKnown()) {
-                Future<?> unused = timer.schedule(retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                timer.schedule(retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             } else if (!result.isDone()) {
                 watch.onChangeSince(seen, retry);
             }
@@ -104,7 +103,7 @@ final class RetryingRequest<T> {
                         && (failure instanceof OverloadedException || failure instanceof OutcomeUnknownException))) {
             inFlight = false;
             refused = translate(failure);
-            Future<?> unused = timer.schedule(retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             result.completeExceptionally(translate(failure));
         }

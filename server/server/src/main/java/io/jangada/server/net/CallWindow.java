@@ -5,7 +5,6 @@ import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -71,7 +70,7 @@ final class CallWindow {
             return;
         }
         if (call.isCancelled()) {
-            Future<?> unused = channel.eventLoop().schedule(this::free, CANCELED_MILLIS, TimeUnit.MILLISECONDS);
+            channel.eventLoop().schedule(this::free, CANCELED_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             free();
         }

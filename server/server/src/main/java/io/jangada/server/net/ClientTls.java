@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -111,7 +110,7 @@ public final class ClientTls implements AutoCloseable {
         engine.setSSLParameters(parameters);
         SslHandler handler = new SslHandler(engine);
         pipeline.addLast(handler);
-        Future<?> unused = handler.handshakeFuture().addListener(done -> {
+        handler.handshakeFuture().addListener(done -> {
             Throwable failure = done.cause();
             // Port scanners and load balancers close connections without a handshake.
             if (failure != null && !(failure instanceof ClosedChannelException)) {

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -127,9 +126,9 @@ public abstract class Exchange {
         long bytes = WRITE_BYTES + part.readableBytes();
         charge.sending(bytes);
         while (part.readableBytes() > SLICE_BYTES) {
-            Future<?> unused = send(part.readRetainedSlice(SLICE_BYTES)).addListener(sent -> charge.moved(SLICE_BYTES));
+            send(part.readRetainedSlice(SLICE_BYTES)).addListener(sent -> charge.moved(SLICE_BYTES));
         }
-        Future<?> unused = send(part).addListener(sent -> charge.sent(bytes));
+        send(part).addListener(sent -> charge.sent(bytes));
     }
 
     abstract ChannelFuture send(ByteBuf part);
@@ -175,12 +174,12 @@ public abstract class Exchange {
         if (body.length > 0 && !method().equals("HEAD")) {
             write(Unpooled.wrappedBuffer(body));
         }
-        ChannelFuture unused = end();
+        end();
     }
 
     /** Sends the response when it is available, on whatever thread. */
     public final void respond(CompletionStage<Response> response) {
-        Future<?> unused = response.whenComplete((value, failure) -> eventLoop()
+        response.whenComplete((value, failure) -> eventLoop()
                         .execute(() -> respond(
                                 failure == null
                                         ? value

@@ -173,7 +173,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     private void beginResponse() {
         if (!headersSent) {
             headersSent = true;
-            ChannelFuture unused = exchange.write(GrpcHeaders.RESPONSE, false);
+            exchange.write(GrpcHeaders.RESPONSE, false);
         }
     }
 

@@ -2,7 +2,6 @@ package io.jangada.server.net;
 
 import io.grpc.Status;
 import io.jangada.api.internal.SafeText;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
@@ -36,7 +35,7 @@ final class GrpcHeaders {
 
     /** Ends a call without a message. */
     static void reject(Http2Exchange exchange, Status status) {
-        ChannelFuture unused = exchange.write(withoutMessages(status), true);
+        exchange.write(withoutMessages(status), true);
     }
 
     /** Returns the headers of a response that consists of a status. */

@@ -116,7 +116,7 @@ final class Http1Exchange extends Exchange {
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }
-        ChannelFuture unused = context.write(response);
+        context.write(response);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.jangada.server.net;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -166,8 +165,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
         sessions.exchangeBegins();
         exchange.begin(routes);
         if (HttpUtil.is100ContinueExpected(request) && !exchange.hasBegun()) {
-            ChannelFuture unused = context()
-                    .writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
     }
 
@@ -232,7 +230,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) {
         if (event instanceof IdleStateEvent && (current == null || !received || current.hasEnded())) {
-            ChannelFuture unused = channel.close();
+            channel.close();
         } else if (event == RequestTimer.LATE) {
             late();
         }
@@ -271,7 +269,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
                     channel.channel().remoteAddress(),
                     cause);
         }
-        ChannelFuture unused = channel.close();
+        channel.close();
     }
 
     @Override

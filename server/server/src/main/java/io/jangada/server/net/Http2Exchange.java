@@ -115,7 +115,7 @@ final class Http2Exchange extends Exchange {
     void begin(int status, Map<String, String> all) {
         Http2Headers response = new DefaultHttp2Headers().status(Integer.toString(status));
         all.forEach(response::add);
-        ChannelFuture unused = write(response, false);
+        write(response, false);
     }
 
     /** Sends headers or trailers. */
@@ -143,7 +143,7 @@ final class Http2Exchange extends Exchange {
             session.writeInBatch(stream, first, content, trailers);
             return session.channel().newSucceededFuture();
         }
-        ChannelFuture unused = write(first, false);
+        write(first, false);
         write(Unpooled.wrappedBuffer(content));
         return write(trailers, true);
     }

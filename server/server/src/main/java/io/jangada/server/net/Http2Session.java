@@ -233,7 +233,7 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
             Input.closeNow(channel());
         } else {
             pinged = true;
-            ChannelFuture unused = encoder().writePing(channel, false, 0, channel.newPromise());
+            encoder().writePing(channel, false, 0, channel.newPromise());
             flushSoon();
         }
     }
@@ -305,8 +305,7 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     void flushAndReset(Http2Stream stream, Http2Error error) {
         if (connection().stream(stream.id()) != null) {
             flush(context());
-            ChannelFuture unused =
-                    resetStream(context(), stream.id(), error.code(), context().newPromise());
+            resetStream(context(), stream.id(), error.code(), context().newPromise());
             flushSoon();
         }
     }

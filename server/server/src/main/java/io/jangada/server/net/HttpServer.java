@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -85,7 +84,7 @@ public final class HttpServer implements AutoCloseable {
         EventExecutor loop = loops.next();
         if (!loop.isShuttingDown()) {
             Runnable next = loops.hasNext() ? () -> runAfter(0, loops, task) : task;
-            Future<?> unused = loop.schedule(next, millis, TimeUnit.MILLISECONDS);
+            loop.schedule(next, millis, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -4,11 +4,9 @@ import io.jangada.server.net.ClientBudget.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +36,7 @@ final class Input extends ChannelDuplexHandler {
     Input(Account account, Channel channel) {
         this.account = account;
         this.codec = account.charge(() -> closeNow(channel));
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> {
+        channel.closeFuture().addListener(closed -> {
             codec.close();
             account.close();
         });
@@ -88,7 +86,7 @@ final class Input extends ChannelDuplexHandler {
         while (!suspended && !unread.isEmpty()) {
             if (System.nanoTime() - startNanos > TURN_NANOS) {
                 // Unlike an ordinary task, this one runs after the event loop has looked at its sockets.
-                Future<?> unused = channel.executor().schedule(resume, 0, TimeUnit.NANOSECONDS);
+                channel.executor().schedule(resume, 0, TimeUnit.NANOSECONDS);
                 break;
             }
             int size = account.admit(unread.element().readableBytes(), resume);

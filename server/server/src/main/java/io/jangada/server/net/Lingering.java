@@ -17,22 +17,22 @@ final class Lingering {
     /** Ends the server's side after this write, and the connection when the client has closed it or is too slow. */
     static void close(ChannelFuture last, long patienceMillis) {
         Channel channel = last.channel();
-        Future<?> unused = last.addListener(written -> endOutput(channel));
+        last.addListener(written -> endOutput(channel));
         Future<?> closing = channel.eventLoop()
                 .schedule(
                         () -> channel.unsafe().close(channel.unsafe().voidPromise()),
                         patienceMillis,
                         TimeUnit.MILLISECONDS);
-        unused = channel.closeFuture().addListener(done -> closing.cancel(false));
+        channel.closeFuture().addListener(done -> closing.cancel(false));
     }
 
     private static void endOutput(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls != null) {
             // Tells the client that nothing is missing.
-            ChannelFuture unused = tls.closeOutbound();
+            tls.closeOutbound();
         } else if (channel instanceof DuplexChannel socket && channel.isActive()) {
-            ChannelFuture unused = socket.shutdownOutput();
+            socket.shutdownOutput();
         }
     }
 }

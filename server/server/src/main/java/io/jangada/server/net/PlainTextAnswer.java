@@ -1,7 +1,6 @@
 package io.jangada.server.net;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
@@ -17,7 +16,7 @@ final class PlainTextAnswer extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof ByteBuf bytes && bytes.isReadable()) {
             if (bytes.getByte(bytes.readerIndex()) != HANDSHAKE) {
-                ChannelFuture unused = context.writeAndFlush(
+                context.writeAndFlush(
                         EarlyAnswer.of("400 Bad Request", "This port needs TLS. Use https:// instead of http://"));
             }
             context.pipeline().remove(this);

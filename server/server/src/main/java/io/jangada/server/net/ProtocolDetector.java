@@ -1,7 +1,6 @@
 package io.jangada.server.net;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -41,7 +40,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof IdleStateEvent) {
-            ChannelFuture unused = context.close();
+            context.close();
         } else if (event == RequestTimer.LATE) {
             Lingering.close(context.writeAndFlush(EarlyAnswer.LATE.duplicate()), LINGER_MILLIS);
         } else {
@@ -52,6 +51,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** The connection was lost, or its TLS handshake has failed, which is logged there. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        ChannelFuture unused = context.close();
+        context.close();
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.server.net;
 
 import io.grpc.ServerMethodDefinition;
 import io.netty.buffer.ByteBuf;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -99,7 +98,7 @@ final class RequestStreamCall<Q, A> extends GrpcCall<Q, A> {
             passKept();
         };
         // Unlike an ordinary task, this one runs after the event loop has looked at its sockets.
-        Future<?> unused = eventLoop().schedule(resume, 0, TimeUnit.NANOSECONDS);
+        eventLoop().schedule(resume, 0, TimeUnit.NANOSECONDS);
     }
 
     /** Returns for how many bytes the client may send others: for all, unless requests have to wait. */

@@ -3,7 +3,6 @@ package io.jangada.server.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -98,7 +97,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
         ByteBuffer batch = frames;
         if (batch != null) {
             frames = null;
-            ChannelFuture unused = Objects.requireNonNull(context)
+            Objects.requireNonNull(context)
                     .write(Unpooled.wrappedBuffer(batch.flip()))
                     .addListener(this::closeIfFailed);
         }
@@ -107,7 +106,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     /** After a lost frame, the client cannot decode further ones. */
     private void closeIfFailed(Future<?> write) {
         if (!write.isSuccess()) {
-            ChannelFuture unused = Objects.requireNonNull(context).close();
+            Objects.requireNonNull(context).close();
         }
     }
 
@@ -116,7 +115,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
         // Other headers change the table, and so do the settings that this frame can confirm.
         reusable = null;
         passOn();
-        ChannelFuture unused = channel.write(frame, promise);
+        channel.write(frame, promise);
     }
 
     @Override
@@ -128,6 +127,6 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     @Override
     public void close(ChannelHandlerContext channel, ChannelPromise promise) {
         flush(channel);
-        ChannelFuture unused = channel.close(promise);
+        channel.close(promise);
     }
 }

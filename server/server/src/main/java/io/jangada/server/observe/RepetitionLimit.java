@@ -7,7 +7,6 @@ import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
@@ -59,8 +58,7 @@ public final class RepetitionLimit extends TurboFilter {
     private synchronized boolean isWithinLimit(Logger logger, Level level, String text, boolean trace) {
         if (!minuteRuns) {
             minuteRuns = true;
-            Future<?> unused =
-                    getContext().getScheduledExecutorService().schedule(this::endMinute, 1, TimeUnit.MINUTES);
+            getContext().getScheduledExecutorService().schedule(this::endMinute, 1, TimeUnit.MINUTES);
         }
         Kind kind = new Kind(logger, level, text);
         if (counts.size() >= MAX_KINDS && !counts.containsKey(kind)) {

@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -159,8 +158,7 @@ class PermissionTableTest {
             USERS.enable();
         }
         // This is rejected if the lease exists.
-        Future<?> unused =
-                PORT.node().propose(KvCommands.encode(AuthorizedRequest.ofServer(new LeaseGrantRequest(7, 100))));
+        PORT.node().propose(KvCommands.encode(AuthorizedRequest.ofServer(new LeaseGrantRequest(7, 100))));
         USERS.apply(new PutRequest(Bytes.of("a/line/7"), Bytes.EMPTY, 7, false, false, false));
     }
 

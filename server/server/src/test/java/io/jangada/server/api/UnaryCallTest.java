@@ -43,7 +43,7 @@ class UnaryCallTest {
     @AfterEach
     void close() {
         Objects.requireNonNull(server).close();
-        var unused = eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
     @Test

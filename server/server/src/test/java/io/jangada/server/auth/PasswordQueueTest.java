@@ -21,7 +21,7 @@ class PasswordQueueTest {
 
     private void flood(LoginConnection connection, int count) {
         for (int i = 0; i < count; i++) {
-            var unused = submit("flood", connection);
+            submit("flood", connection);
         }
     }
 
@@ -55,7 +55,7 @@ class PasswordQueueTest {
     void aConnectionWithAFailedLoginIsNotStarved() {
         LoginConnection failed = new LoginConnection("a");
         failed.record(failed.sourceOf("typo"), false);
-        var unused = submit("ordinary", failed);
+        submit("ordinary", failed);
         for (int i = 1; i < MAX_WAITING; i++) {
             flood(new LoginConnection("a"), 1);
         }

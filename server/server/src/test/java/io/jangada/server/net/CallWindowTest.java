@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +79,7 @@ class CallWindowTest {
     @AfterEach
     void stop() {
         server.close();
-        Future<?> unused = eventLoops.shutdownGracefully();
+        eventLoops.shutdownGracefully();
     }
 
     private Socket connect(Http2Frames frames) throws IOException {

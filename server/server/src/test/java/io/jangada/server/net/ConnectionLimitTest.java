@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +47,7 @@ class ConnectionLimitTest {
         server.stopListening();
         server.awaitResponses(Duration.ofSeconds(1));
         server.close();
-        Future<?> unused = eventLoops.shutdownGracefully();
+        eventLoops.shutdownGracefully();
     }
 
     @Test

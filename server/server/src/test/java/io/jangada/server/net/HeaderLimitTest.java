@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +30,7 @@ class HeaderLimitTest {
     @AfterEach
     void stop() {
         server.close();
-        Future<?> unused = eventLoops.shutdownGracefully();
+        eventLoops.shutdownGracefully();
     }
 
     private void assertRejected(byte[] request) throws IOException {

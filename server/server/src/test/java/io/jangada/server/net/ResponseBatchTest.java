@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -84,7 +83,7 @@ class ResponseBatchTest {
 
     private void respond(int count) {
         for (int i = 0; i < count; i++) {
-            ChannelFuture unused = exchanges.remove().writeSmall(HEADERS, new byte[CONTENT_BYTES], TRAILERS);
+            exchanges.remove().writeSmall(HEADERS, new byte[CONTENT_BYTES], TRAILERS);
         }
     }
 
@@ -115,9 +114,7 @@ class ResponseBatchTest {
         request(4);
         together(() -> {
             respond(2);
-            ChannelFuture unused = exchanges
-                    .remove()
-                    .write(new DefaultHttp2Headers().status("200").add("grpc-status", "other"), true);
+            exchanges.remove().write(new DefaultHttp2Headers().status("200").add("grpc-status", "other"), true);
             respond(1);
         });
         receive();

@@ -16,7 +16,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +88,7 @@ class SlowClientsTest {
         if (server != null) {
             server.close();
         }
-        Future<?> unused = eventLoops.shutdownGracefully();
+        eventLoops.shutdownGracefully();
     }
 
     @ParameterizedTest

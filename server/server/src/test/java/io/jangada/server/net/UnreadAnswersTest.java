@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -41,14 +40,14 @@ class UnreadAnswersTest {
     @AfterEach
     void stop() {
         server.close();
-        Future<?> unused = eventLoops.shutdownGracefully();
+        eventLoops.shutdownGracefully();
     }
 
     /** Answers with about 1,000 bytes of headers. */
     private Exchange.Listener answer(Exchange exchange) {
         var channel = exchange.channel();
         if (answered.availablePermits() == 0) {
-            Future<?> unused = channel.eventLoop()
+            channel.eventLoop()
                     .scheduleAtFixedRate(
                             () -> {
                                 if (!channel.config().isAutoRead() && !channel.isWritable()) {

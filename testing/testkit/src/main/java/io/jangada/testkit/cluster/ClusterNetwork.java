@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +130,7 @@ final class ClusterNetwork {
             if (delay == 0) {
                 deliver(message);
             } else if (!timer.isShutdown()) {
-                Future<?> unused = timer.schedule(() -> deliver(message), delay, TimeUnit.NANOSECONDS);
+                timer.schedule(() -> deliver(message), delay, TimeUnit.NANOSECONDS);
             }
         }
 

@@ -23,7 +23,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -105,7 +104,7 @@ public final class TestCluster<R, M extends StateMachine<R>> implements AutoClos
     }
 
     private void start(int count) {
-        Future<?> unused = timer.scheduleAtFixedRate(clock::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(clock::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         Membership membership = Membership.ofVoters(LongStream.rangeClosed(1, count)
                 .boxed()
                 .collect(Collectors.toMap(NodeId::of, number -> MemberInfo.UNKNOWN)));

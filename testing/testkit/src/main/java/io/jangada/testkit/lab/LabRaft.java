@@ -134,7 +134,7 @@ public final class LabRaft {
     public CompletableFuture<Start> startLater(byte[] command) {
         CompletableFuture<CompletableFuture<Start>> numberedStart = new CompletableFuture<>();
         // Request the number on the node's thread. Later, the entry may have left the log.
-        var unused = node.propose(command.clone(), position -> numberedStart.complete(numbered(position)))
+        node.propose(command.clone(), position -> numberedStart.complete(numbered(position)))
                 .whenComplete(
                         (index, refused) -> numberedStart.complete(CompletableFuture.completedFuture(rejection())));
         return numberedStart.thenCompose(answer -> answer);
@@ -163,7 +163,7 @@ public final class LabRaft {
     public void snapshot(long index, byte[] bytes) {
         if (feed.snapshotUpTo(index, bytes)) {
             // If the snapshot cannot be written, the log keeps its entries, and the next snapshot is another attempt.
-            var unused = node.takeSnapshot();
+            node.takeSnapshot();
         }
     }
 

@@ -98,7 +98,7 @@ public final class RealTime implements LabTime {
             }
             first = Thread.currentThread();
         }
-        var unused = guarded(() -> {
+        guarded(() -> {
             body.run();
             completed = true;
         });
@@ -190,7 +190,7 @@ public final class RealTime implements LabTime {
         if (!future.isDone()) {
             requireRunning();
             CountDownLatch done = new CountDownLatch(1);
-            var unused = future.whenComplete((value, thrown) -> done.countDown());
+            future.whenComplete((value, thrown) -> done.countDown());
             try {
                 done.await();
             } catch (InterruptedException e) {
@@ -209,7 +209,7 @@ public final class RealTime implements LabTime {
 
     @Override
     public void hop(Runnable action) {
-        var unused = guarded(action);
+        guarded(action);
     }
 
     @Override
@@ -246,7 +246,7 @@ public final class RealTime implements LabTime {
         return new Consumption() {
             @Override
             public void begin() {
-                var unused = spawn(name, () -> {
+                spawn(name, () -> {
                     for (ApplyMsg next = channel.take(); next != null; next = channel.take()) {
                         consumer.accept(next);
                     }

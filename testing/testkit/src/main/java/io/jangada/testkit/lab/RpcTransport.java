@@ -136,7 +136,7 @@ final class RpcTransport implements Transport, RpcHandler {
             return;
         }
         ClientEnd end = peers.get((int) (message.to().value() - 1));
-        var unused = end.call(rpcOf(message)).thenAccept(reply -> {
+        end.call(rpcOf(message)).thenAccept(reply -> {
             reply.ifPresent(answer -> replied(message.to(), answer));
         });
     }

@@ -197,7 +197,7 @@ public final class VirtualTime implements LabTime {
 
     private void advance() {
         inEvent = true;
-        var unused = guarded(() -> {
+        guarded(() -> {
             if (!scheduler.runNext()) {
                 throw new IllegalStateException("deadlock: all threads of the lab wait, and no event is scheduled");
             }
@@ -216,7 +216,7 @@ public final class VirtualTime implements LabTime {
         Fiber main = new Fiber();
         first = main;
         running = main;
-        var unused = guarded(() -> {
+        guarded(() -> {
             body.run();
             completed = true;
         });
@@ -270,7 +270,7 @@ public final class VirtualTime implements LabTime {
     public <T> T await(CompletableFuture<T> future) {
         if (!future.isDone()) {
             Fiber me = current();
-            var unused = future.whenComplete((value, thrown) -> wake(me));
+            future.whenComplete((value, thrown) -> wake(me));
             waitUntil(future::isDone);
         }
         return RealTime.valueOf(future);

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -85,9 +84,7 @@ final class SimulatedReplicas<R, M extends StateMachine<R>> implements SimProces
 
     private void propose(Replica<R, M> replica) {
         byte[] command = requireNonNull(commands.apply(commandRandom), "the next command");
-        Future<?> unused = replica.process()
-                .node()
-                .propose(CheckedMachine.encode(ledger.sessions().encode(command)));
+        replica.process().node().propose(CheckedMachine.encode(ledger.sessions().encode(command)));
     }
 
     @Override

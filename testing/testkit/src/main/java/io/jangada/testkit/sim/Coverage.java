@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +51,7 @@ public final class Coverage {
         if (!(result instanceof CompletableFuture<?> future)) {
             methods.add(method);
         } else if (!methods.contains(method)) {
-            Future<?> unused = future.thenRun(() -> methods.add(method));
+            future.thenRun(() -> methods.add(method));
         }
         return result;
     }

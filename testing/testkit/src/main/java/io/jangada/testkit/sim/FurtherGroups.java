@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
  * The user of the simulated hosts. Next to the checked group, it creates and removes groups, closes and starts their
@@ -76,9 +75,7 @@ final class FurtherGroups implements SimHost.User {
             }
             case 1 -> addMember(group, node);
             case 2 -> removeMember(chance.pick(group.nodes()), node);
-            default -> {
-                Future<?> unused = group.propose(node);
-            }
+            default -> group.propose(node);
         }
     }
 
@@ -117,7 +114,7 @@ final class FurtherGroups implements SimHost.User {
         GroupOnHost added = group.add(host, Membership.NONE);
         world.scheduler().after(startAfterNanos, () -> reach(added, Goal.RUNNING));
         MemberInfo info = MemberInfo.at(SimHost.addressOf(host.id()));
-        Future<?> unused = change(
+        change(
                 caller,
                 chance.chance(0.5)
                         ? new MembershipStep.AddVoter(host.id(), info)
@@ -126,9 +123,7 @@ final class FurtherGroups implements SimHost.User {
 
     /** Removes a member from its group, and then the group from the host of that member. */
     private void removeMember(GroupOnHost member, RaftNode<?> caller) {
-        Future<?> unused = change(
-                        caller, new MembershipStep.Remove(member.host().id()))
-                .thenRun(() -> reachSoon(member, Goal.REMOVED));
+        change(caller, new MembershipStep.Remove(member.host().id())).thenRun(() -> reachSoon(member, Goal.REMOVED));
     }
 
     private CompletableFuture<?> change(RaftNode<?> caller, MembershipStep step) {

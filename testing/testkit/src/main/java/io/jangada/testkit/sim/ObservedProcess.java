@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +135,7 @@ final class ObservedProcess implements SimProcess {
     void expectEnd(String call, CompletableFuture<?> future, @Nullable Duration timeout) {
         trace(call + " ?");
         open.add(call);
-        Future<?> unused = future.whenComplete((result, failure) -> {
+        future.whenComplete((result, failure) -> {
             open.remove(call);
             trace(call + " " + (failure == null ? "ok" : SimClients.nameOf(failure)));
         });
@@ -168,7 +167,7 @@ final class ObservedProcess implements SimProcess {
     /** As {@link #then(CompletableFuture, BiConsumer)}, for a call that belongs to no process. */
     static <T> void then(
             SimWorld world, CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable RaftException> action) {
-        Future<?> unused = future.whenComplete((result, failure) -> {
+        future.whenComplete((result, failure) -> {
             Throwable cause = failure == null ? null : SimClients.causeOf(failure);
             try {
                 if (cause == null || cause instanceof RaftException) {

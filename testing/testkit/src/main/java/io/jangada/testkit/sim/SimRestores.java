@@ -23,7 +23,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +101,7 @@ final class SimRestores {
         CompletableFuture<Long> result = process.restore(source, source, timeout);
         List<Integer> writes = intact ? recordWrites(backup.state()) : List.of();
         process.expectEnd("restore with the defect " + defect, result, timeout);
-        Future<?> unused = result.whenComplete((index, failure) -> {
+        result.whenComplete((index, failure) -> {
             source.ended = true;
             if (failure == null) {
                 succeeded(call, index, writes);

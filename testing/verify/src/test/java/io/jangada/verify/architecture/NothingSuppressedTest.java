@@ -31,7 +31,8 @@ final class NothingSuppressedTest {
      * The checks of Error Prone that may be off. The reasons for these and for {@link #LINT_OFF} are in
      * docs/internals/decisions/0001.
      */
-    private static final Set<String> CHECKS_OFF = Set.of("StringSplitter", "RedundantControlFlow");
+    private static final Set<String> CHECKS_OFF =
+            Set.of("FutureReturnValueIgnored", "StringSplitter", "RedundantControlFlow");
 
     private static final Set<String> LINT_OFF = Set.of(
             "module",

@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -163,7 +162,7 @@ final class KvClients {
             }
         };
         long delayNanos = chance.exponential(timeoutNanos / 100);
-        Future<?> unused = members.get()
+        members.get()
                 .send(request)
                 .whenComplete((response, failure) -> time.after(delayNanos, () -> once.accept(response, failure)));
         time.after(timeoutNanos, () -> once.accept(null, null));

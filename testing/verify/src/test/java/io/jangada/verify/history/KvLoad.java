@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Future;
 
 /**
  * The clients of a simulated cluster, and their end after healing: all leases must expire, and then each watcher must
@@ -72,7 +71,7 @@ final class KvLoad {
     /** Sends a linearizable read to each member, and repeats this. */
     private void readEverywhere() {
         for (KvMember member : cluster.members()) {
-            Future<?> unused = member.node().readBarrier().whenComplete((index, failure) -> {
+            member.node().readBarrier().whenComplete((index, failure) -> {
                 if (failure == null) {
                     time.after(0, () -> answered(member));
                 }

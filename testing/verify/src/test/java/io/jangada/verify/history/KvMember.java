@@ -12,7 +12,6 @@ import io.jangada.testkit.sim.LocalNodeProcess;
 import io.jangada.testkit.sim.Machine;
 import io.jangada.testkit.sim.SimProcess;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /** A simulated server without network ports: the production node with its store and the revocation of leases. */
 final class KvMember implements SimProcess {
@@ -90,9 +89,7 @@ final class KvMember implements SimProcess {
         }
         if (nowNanos >= nextCheckNanos) {
             nextCheckNanos = nowNanos + PAUSE_NANOS;
-            expired.check(revoke -> {
-                Future<?> unused = propose(revoke);
-            });
+            expired.check(revoke -> propose(revoke));
         }
         return Math.min(next, nextCheckNanos);
     }

@@ -3,7 +3,6 @@ package io.jangada.verify.history;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +26,7 @@ final class RealTime implements ClientTime, AutoCloseable {
     @Override
     public void after(long delayNanos, Runnable action) {
         try {
-            Future<?> unused = thread.schedule(() -> run(action), delayNanos, TimeUnit.NANOSECONDS);
+            thread.schedule(() -> run(action), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // A response arrives after the end of the test.
             failure.compareAndSet(null, e);

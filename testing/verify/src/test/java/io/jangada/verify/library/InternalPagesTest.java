@@ -42,6 +42,7 @@ final class InternalPagesTest {
             "Thread",
             "Error",
             "IllegalArgumentException",
+            "FutureReturnValueIgnored",
             "StringSplitter",
             "RedundantControlFlow",
             "Http2MultiplexHandler",

@@ -93,7 +93,7 @@ final class KvServer implements LabService {
                 .put(request.bytes())
                 .array();
         pending.requestStarted();
-        var unused = present.startLater(command)
+        present.startLater(command)
                 .thenAccept(start -> started(present, start, tag, answer -> reply.accept(KvReply.encode(answer))))
                 .whenComplete((nothing, thrown) -> {
                     if (thrown != null) {
