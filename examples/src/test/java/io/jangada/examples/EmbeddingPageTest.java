@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the code of docs/library/starting-a-node.md and its guides with three nodes. */
-@Timeout(90)
+@Timeout(120)
 final class EmbeddingPageTest {
     private final Path folder;
     private final List<String> addresses;
@@ -59,6 +59,7 @@ final class EmbeddingPageTest {
                 .directory(folder.resolve("node" + id))
                 .snapshots(SnapshotPolicy.ON_REQUEST)
                 .snapshotLimits(new SnapshotLimits(5, 1 << 10, 100 << 20))
+                .requestTimeout(Duration.ofMinutes(1))
                 .leaseReads(true);
         for (int other = 1; other <= 3; other++) {
             String address = addresses.get(other - 1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the code on the page docs/library/observing.md. */
-@Timeout(60)
+@Timeout(120)
 final class ObservingPageTest {
     /** Code between {@code // [name} and {@code // name]} is on the page. */
     private static final Pattern MARKED = Pattern.compile("// \\[([a-z]+)\\n(.*?)\\n *// \\1\\]", Pattern.DOTALL);

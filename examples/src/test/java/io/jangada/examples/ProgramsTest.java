@@ -3,6 +3,7 @@ package io.jangada.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ final class ProgramsTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionCounterAddsEachNumberOnceWhenALeaderFails() throws Exception {
         try (ExampleGroup group = new ExampleGroup(SessionCounter.class, folder)) {
             int sum = 0;
@@ -47,6 +49,7 @@ final class ProgramsTest {
     }
 
     @Test
+    @Tag("slow")
     void replicatedMap() throws Exception {
         try (ExampleGroup group = new ExampleGroup(ReplicatedMap.class, folder)) {
             assertThat(group.type(1, "color=red")).isEmpty();
@@ -60,6 +63,7 @@ final class ProgramsTest {
     }
 
     @Test
+    @Tag("slow")
     void replicatedFiles() throws Exception {
         try (ExampleGroup group = new ExampleGroup(ReplicatedFiles.class, folder)) {
             assertThat(group.type(1, "notes.txt=first")).isEqualTo("written");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.Jangada;
 import io.jangada.api.ClusterId;
 import io.jangada.api.RaftNode;
-import io.jangada.core.config.Timing;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the code for backups and recovery on the pages docs/library/snapshots-and-backups.md and
  * docs/library/failures.md.
  */
-@Timeout(90)
+@Timeout(120)
 final class RecoveryPageTest {
     private final Path folder;
     private final String address;
@@ -44,7 +43,7 @@ final class RecoveryPageTest {
         return Jangada.builder(map)
                 .self(NodeId.of(1), address)
                 .directory(data)
-                .timing(Timing.ofMillis(20, 200, 400))
+                .requestTimeout(Duration.ofMinutes(1))
                 .start();
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes snapshots of files on three nodes and restores them. */
-@Timeout(90)
+@Timeout(120)
 final class ReplicatedFilesTest {
     private final Path folder;
     private final List<String> addresses;
@@ -51,6 +52,7 @@ final class ReplicatedFilesTest {
     private RaftNode<String> start(int self) throws IOException {
         Jangada<String> builder = Jangada.builder(states.get(self - 1))
                 .directory(data(self))
+                .requestTimeout(Duration.ofMinutes(1))
                 .snapshots(SnapshotPolicy.ON_REQUEST)
                 .snapshotLimits(new SnapshotLimits(5, 1 << 10, 100 << 20));
         for (int id = 1; id <= 3; id++) {

@@ -195,7 +195,7 @@ class CallerMistakesTest {
     void noMistakeStopsANodeOrMakesReplicasDiffer() throws Exception {
         startThree();
         RaftNode<SessionReply<String>> victim = nodes.get(0);
-        SessionOptions options = SessionOptions.DEFAULT.withDeadline(Duration.ofSeconds(5));
+        SessionOptions options = SessionOptions.DEFAULT.withDeadline(Duration.ofSeconds(20));
         Session<String> session = get(Session.open(victim, SessionOptions.DEFAULT));
         Session<String> careless = get(Session.open(victim, options));
         samples.add(RaftNode.class, victim);
@@ -219,6 +219,7 @@ class CallerMistakesTest {
                                 .map(Pending::call)
                                 .toList())
                 .isTrue();
+        nodes.forEach(node -> node.reconfigure(settings -> settings.withRequestTimeout(Duration.ofMinutes(1))));
         assertThat(get(session.submit("line".getBytes(StandardCharsets.UTF_8)))).isNotEmpty();
         for (RaftNode<?> node : nodes) {
             assertThat(get(node.readBarrier())).isPositive();

@@ -12,6 +12,7 @@ import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(120)
 class CounterClusterTest {
 
     private static final class Counter implements StateMachine<Long> {
@@ -51,6 +52,7 @@ class CounterClusterTest {
             counters.add(new Counter());
             nodes.add(startNode(i, new ClusterId(7)));
         }
+        StableLeader.await(nodes);
     }
 
     @AfterEach
@@ -69,7 +71,7 @@ class CounterClusterTest {
                 builder.peer(id, addresses.get(peer));
             }
         }
-        return builder.start();
+        return builder.requestTimeout(Duration.ofMinutes(1)).start();
     }
 
     private static byte[] add(long amount) {
@@ -77,7 +79,7 @@ class CounterClusterTest {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(20, TimeUnit.SECONDS);
+        return future.get(60, TimeUnit.SECONDS);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
@@ -15,17 +16,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that was the only member of a group cannot join another group: their logs must never mix. */
-@Timeout(60)
+@Timeout(120)
 class ForeignGroupTest {
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
+    private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private static final class Words implements StateMachine<Integer> {
         private final List<String> words = new ArrayList<>();
@@ -42,15 +45,17 @@ class ForeignGroupTest {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(20, TimeUnit.SECONDS);
+        return future.get(60, TimeUnit.SECONDS);
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("time of waiting").isLessThan(deadline);
-            Thread.sleep(20);
-        }
+    private static void await(RaftNode<?> node, Predicate<RaftStatus> condition) {
+        CompletableFuture<Boolean> met = new CompletableFuture<>();
+        node.onStatusChange(status -> {
+            if (condition.test(status.raft())) {
+                met.complete(true);
+            }
+        });
+        met.join();
     }
 
     private static Membership membership(RaftNode<?> node) {
@@ -59,9 +64,12 @@ class ForeignGroupTest {
 
     private static RaftNode<Integer> startAlone(Words machine, Path folder, NodeId id, String address, String word)
             throws Exception {
-        RaftNode<Integer> node =
-                Jangada.builder(machine).directory(folder).self(id, address).start();
-        await(() -> membership(node).identity() != 0);
+        RaftNode<Integer> node = Jangada.builder(machine)
+                .directory(folder)
+                .self(id, address)
+                .requestTimeout(MINUTE)
+                .start();
+        await(node, status -> status.currentMembership().identity() != 0);
         for (int i = 0; i < 5; i++) {
             get(node.propose(word.getBytes(StandardCharsets.UTF_8)));
         }
@@ -80,17 +88,13 @@ class ForeignGroupTest {
                 for (long next = one.status().raft().term() + 1; next <= 4; next++) {
                     long term = next;
                     get(one.stepDown());
-                    await(() -> one.status().raft().term() >= term
-                            && one.status().raft().leads());
+                    await(one, status -> status.term() >= term && status.leads());
                 }
                 MembershipStep add = new MembershipStep.AddVoter(TWO, MemberInfo.at(addressOfTwo));
-                CompletableFuture<?> added = one.changeMembership(MembershipChange.of(add), Duration.ofSeconds(1));
-                // Long enough for many heartbeats and several attempts to connect.
-                for (int i = 0; i < 15; i++) {
-                    get(one.propose("more".getBytes(StandardCharsets.UTF_8)));
-                    Thread.sleep(100);
-                }
-                assertThat(added).isCompletedExceptionally();
+                // The timeout covers many heartbeats and several attempts to connect.
+                CompletableFuture<?> added = one.changeMembership(MembershipChange.of(add), Duration.ofSeconds(2));
+                get(one.propose("more".getBytes(StandardCharsets.UTF_8)));
+                assertThat(added).failsWithin(MINUTE).withThrowableOfType(ExecutionException.class);
                 assertThat(membership(two).members()).containsExactly(TWO);
                 assertThat(get(two.read(atTwo::words))).containsOnly("two").hasSize(5);
                 assertThat(get(one.read(atOne::words))).containsOnly("one", "more");
@@ -100,8 +104,9 @@ class ForeignGroupTest {
                     .directory(folder.resolve("empty"))
                     .self(TWO, addressOfTwo)
                     .join()
+                    .requestTimeout(MINUTE)
                     .start()) {
-                await(() -> membership(one).voters().contains(TWO));
+                await(one, status -> status.currentMembership().voters().contains(TWO));
                 assertThat(get(two.read(fresh::words))).isEqualTo(atOne.words());
                 assertThat(membership(two).identity()).isEqualTo(membership(one).identity());
             }

@@ -2,6 +2,7 @@ package io.jangada;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -10,34 +11,30 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Addresses of this machine with ports that no program uses. */
 final class FreeAddresses {
+    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
+
     private FreeAddresses() {}
 
-    /** Returns different addresses as {@code host:port}. They were free a moment ago. */
+    /** Returns different addresses as {@code host:port}. */
     static List<String> take(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            ServerSocket socket = reserve();
-            sockets.add(socket);
-            addresses.add("127.0.0.1:" + socket.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
+            addresses.add("127.0.0.1:" + next());
         }
         return addresses;
     }
 
-    /**
-     * Opens a free port below those that the system gives to outgoing connections. Otherwise, one of them could take
-     * the port before its server starts.
-     */
-    private static ServerSocket reserve() throws IOException {
+    /** Returns a free port below those that the system gives to outgoing connections. */
+    private static synchronized int next() throws IOException {
         while (true) {
+            int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
             try {
-                int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-                return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
             } catch (BindException e) {
-                // Another program uses this port.
+                // Another test or program uses this port.
             }
         }
     }

@@ -183,6 +183,7 @@ class InitialMembersTest {
     void aFolderOfAnOlderVersionUsesTheMembersInItsLog() throws IOException {
         try (RaftNode<String> one = node(1).peer(TWO, "n2:1").start();
                 RaftNode<String> two = node(2).peer(ONE, "n1:1").start()) {
+            StableLeader.await(List.of(one, two));
             two.propose(new byte[1]).join();
             one.readBarrier().join();
         }

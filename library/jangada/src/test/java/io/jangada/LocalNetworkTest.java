@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(120)
 final class LocalNetworkTest {
     private final LocalNetwork network = new LocalNetwork();
 
@@ -37,6 +37,7 @@ final class LocalNetworkTest {
         try (RaftNode<?> first = start(1);
                 RaftNode<?> second = start(2);
                 RaftNode<?> third = start(3)) {
+            StableLeader.await(List.of(first, second, third));
             first.propose("hello".getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
 
             long committed = first.status().appliedIndex();

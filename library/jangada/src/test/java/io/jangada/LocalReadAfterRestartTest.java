@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ class LocalReadAfterRestartTest {
     void theFirstReadIncludesAllAppliedCommands(boolean withSnapshot) throws IOException {
         try (RaftNode<String> one = start(1, new Lines());
                 RaftNode<String> two = start(2, new Lines())) {
+            StableLeader.await(List.of(one, two));
             two.propose("a".getBytes(StandardCharsets.UTF_8)).join();
             one.readBarrier().join();
             if (withSnapshot) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * After the first start, the members in the data folder count. If the builder names others, the node logs a warning.
  */
-@Timeout(60)
+@Timeout(120)
 @Isolated("other tests write to the same log")
 class OtherMembersTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(Jangada.class);
@@ -108,7 +108,7 @@ class OtherMembersTest {
 
     private static void startAndPropose(Jangada<String> builder) throws Exception {
         try (RaftNode<String> node = builder.start()) {
-            assertThat(node.propose("line".getBytes(StandardCharsets.UTF_8)).get(20, TimeUnit.SECONDS))
+            assertThat(node.propose("line".getBytes(StandardCharsets.UTF_8)).get(60, TimeUnit.SECONDS))
                     .isNotNull();
         }
     }

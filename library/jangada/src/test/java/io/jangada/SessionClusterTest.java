@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sends commands in sessions to three nodes while leaders stop and restart. Every command takes effect exactly once.
  */
-@Timeout(90)
+@Timeout(120)
 class SessionClusterTest {
     /** Code between {@code // [name} and {@code // name]} is on the page docs/library/sessions.md. */
     private static final Pattern MARKED = Pattern.compile("// \\[([a-z ]+)\\n(.*?)\\n *// \\1\\]", Pattern.DOTALL);
@@ -97,6 +98,7 @@ class SessionClusterTest {
             builder = other == id ? builder.self(NodeId.of(other), address) : builder.peer(NodeId.of(other), address);
         }
         return builder.directory(folder.resolve("node" + id))
+                .requestTimeout(Duration.ofMinutes(1))
                 .snapshots(new SnapshotPolicy(200, 1 << 20))
                 .snapshotLimits(new SnapshotLimits(20, 1 << 16, 100 << 20))
                 .start();

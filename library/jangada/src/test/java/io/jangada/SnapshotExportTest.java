@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.ClusterId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.NotLeaderException;
-import io.jangada.core.config.Timing;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -73,6 +72,7 @@ class SnapshotExportTest {
         for (int self = 1; self <= 3; self++) {
             startOne(group, self, network);
         }
+        StableLeader.await(nodes);
     }
 
     private void startOne(String group, int self, LocalNetwork network) throws IOException {
@@ -80,7 +80,7 @@ class SnapshotExportTest {
         Jangada<String> node = Jangada.builder(state)
                 .self(NodeId.of(self), address(self))
                 .directory(folderOf(group, self))
-                .timing(Timing.ofMillis(20, 200, 400))
+                .requestTimeout(MINUTE)
                 .network(network);
         for (int peer = 1; peer <= 3; peer++) {
             if (peer != self) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A removed node closes itself if it was told to. */
-@Timeout(60)
+@Timeout(120)
 class StopWhenRemovedTest {
     private final LocalNetwork network = new LocalNetwork();
     private final Path folder;

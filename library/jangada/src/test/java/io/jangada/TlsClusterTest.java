@@ -56,9 +56,7 @@ class TlsClusterTest {
     }
 
     private RaftNode<String> start(int node, @Nullable PeerTls tls) throws IOException {
-        Jangada<String> builder = Jangada.builder(new Lines())
-                .directory(folder.resolve("node" + node))
-                .requestTimeout(Duration.ofSeconds(5));
+        Jangada<String> builder = Jangada.builder(new Lines()).directory(folder.resolve("node" + node));
         for (int peer = 0; peer < 3; peer++) {
             NodeId id = NodeId.of(peer + 1);
             if (peer == node) {
@@ -75,13 +73,14 @@ class TlsClusterTest {
         int leader = (node + 1) % 3;
         for (RaftNode<String> each : nodes) {
             if (each.status().raft().leads() && each != nodes.get(leader)) {
-                each.transferLeadership(NodeId.of(leader + 1), Duration.ofSeconds(10))
-                        .get(20, TimeUnit.SECONDS);
+                each.transferLeadership(NodeId.of(leader + 1), Duration.ofMinutes(1))
+                        .get(60, TimeUnit.SECONDS);
             }
         }
         nodes.get(node).close();
         write(leader);
         nodes.set(node, start(node, tls));
+        StableLeader.await(nodes);
         write(node);
         write(leader);
         write((node + 2) % 3);
@@ -89,7 +88,7 @@ class TlsClusterTest {
 
     private void write(int node) throws Exception {
         CompletableFuture<String> number = nodes.get(node).propose("line".getBytes(StandardCharsets.UTF_8));
-        assertThat(number.get(20, TimeUnit.SECONDS)).isEqualTo(Integer.toString(++written));
+        assertThat(number.get(60, TimeUnit.SECONDS)).isEqualTo(Integer.toString(++written));
     }
 
     @Test
@@ -97,6 +96,7 @@ class TlsClusterTest {
         for (int node = 0; node < 3; node++) {
             nodes.add(start(node, null));
         }
+        StableLeader.await(nodes);
         write(0);
         for (int node = 0; node < 3; node++) {
             restart(node, tls(node).withPlainText(true));
@@ -106,7 +106,8 @@ class TlsClusterTest {
         }
         nodes.get(2).close();
         nodes.set(2, start(2, null));
-        assertThatThrownBy(() -> nodes.get(2).propose(new byte[1]).get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() ->
+                        nodes.get(2).propose(new byte[1], Duration.ofSeconds(2)).get(60, TimeUnit.SECONDS))
                 .hasMessageContaining("leader");
         write(0);
     }

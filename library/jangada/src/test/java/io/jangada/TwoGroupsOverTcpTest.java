@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs two groups on three hosts. The groups of a host share a transport and a thread pool. */
-@Timeout(60)
+@Timeout(120)
 class TwoGroupsOverTcpTest {
     private static final ClusterId CLUSTER = new ClusterId(21);
     private static final GroupId ORDERS = new GroupId(7);
@@ -89,7 +89,7 @@ class TwoGroupsOverTcpTest {
 
         List<String> lines(GroupId group) throws Exception {
             Lines machine = Objects.requireNonNull(machines.get(group));
-            return node(group).read(machine::all).get(20, TimeUnit.SECONDS);
+            return node(group).read(machine::all).get(60, TimeUnit.SECONDS);
         }
 
         void close() throws Exception {
@@ -118,6 +118,9 @@ class TwoGroupsOverTcpTest {
             int port = address.getValue().getPort();
             hosts.add(new Host(address.getKey(), new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
         }
+        for (GroupId group : List.of(ORDERS, USERS)) {
+            StableLeader.await(hosts.stream().map(host -> host.node(group)).toList());
+        }
     }
 
     @AfterEach
@@ -134,9 +137,9 @@ class TwoGroupsOverTcpTest {
             byte[] order = ("order " + i).getBytes(StandardCharsets.UTF_8);
             byte[] user = ("user " + i).getBytes(StandardCharsets.UTF_8);
             String number = Integer.toString(i + 1);
-            assertThat(host.node(ORDERS).propose(order).get(20, TimeUnit.SECONDS))
+            assertThat(host.node(ORDERS).propose(order).get(60, TimeUnit.SECONDS))
                     .isEqualTo(number);
-            assertThat(host.node(USERS).propose(user).get(20, TimeUnit.SECONDS)).isEqualTo(number);
+            assertThat(host.node(USERS).propose(user).get(60, TimeUnit.SECONDS)).isEqualTo(number);
         }
         for (Host host : hosts) {
             assertThat(host.lines(ORDERS)).hasSize(60).allMatch(line -> line.startsWith("order"));

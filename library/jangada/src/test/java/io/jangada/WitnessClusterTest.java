@@ -7,7 +7,6 @@ import io.jangada.api.NodeEvent;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
-import io.jangada.core.config.Timing;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -49,7 +48,6 @@ class WitnessClusterTest {
                         NodeId.of(2), MemberInfo.at(addresses.get(1)),
                         NodeId.of(3), MemberInfo.witnessAt(addresses.get(2)))))
                 .directory(folder.resolve("node" + id))
-                .timing(Timing.ofMillis(20, 200, 400))
                 .requestTimeout(PATIENCE)
                 .start();
         started.add(node);

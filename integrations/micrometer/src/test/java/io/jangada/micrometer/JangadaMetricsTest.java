@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
+import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -16,6 +17,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The meters show the work of a group of two nodes. */
-@Timeout(60)
+@Timeout(120)
 class JangadaMetricsTest {
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final LocalNetwork network = new LocalNetwork();
@@ -61,7 +63,11 @@ class JangadaMetricsTest {
                 leader.complete(status.raft().leader());
             }
         });
-        return nodes.get((int) get(leader).value() - 1);
+        RaftNode<Long> elected = nodes.get((int) get(leader).value() - 1);
+        // A busy machine must not cause another election.
+        nodes.forEach(node -> node.reconfigure(settings ->
+                settings.withTiming(Timing.ofMillis(50, 30_000, 45_000)).withRequestTimeout(Duration.ofMinutes(1))));
+        return elected;
     }
 
     private double gauge(String name) {

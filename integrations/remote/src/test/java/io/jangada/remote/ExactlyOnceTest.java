@@ -13,6 +13,8 @@ import io.jangada.testkit.net.Direction;
 import io.jangada.testkit.net.FaultProxy;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -167,9 +169,11 @@ class ExactlyOnceTest {
         while (true) {
             try {
                 int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
+                // The UDP socket claims the port, so that no other test takes it either.
+                group.own(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
                 return group.own(group.serverOf(node).start("127.0.0.1:" + port));
             } catch (IOException e) {
-                if (!(e.getCause() instanceof BindException)) {
+                if (!(e instanceof BindException || e.getCause() instanceof BindException)) {
                     throw e;
                 }
             }

@@ -19,6 +19,7 @@ import io.jangada.session.SessionStateMachine;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -43,6 +44,9 @@ import org.springframework.context.annotation.Primary;
 /** Starts real applications, whose nodes use folders and ports. */
 @Timeout(180)
 class StarterTest {
+    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
+
     private final Path folder;
 
     StarterTest(@TempDir Path folder) {
@@ -150,13 +154,13 @@ class StarterTest {
     /** With election timeouts of minutes, only a transfer can make the other node the leader. */
     @Test
     void aLeaderTransfersItsLeadershipAtShutdown() throws IOException {
-        String address = freeAddress();
+        String address = "127.0.0.1:" + freePort();
         try (var second = start(
                 Tickets.class,
                 "jangada.id=2",
                 "jangada.join=true",
                 "jangada.members.2=" + address,
-                "jangada.members.1=" + freeAddress(),
+                "jangada.members.1=127.0.0.1:" + freePort(),
                 "jangada.shutdown-timeout=0",
                 "jangada.directory=" + folder.resolve("second"))) {
             assertThat(health(second).getStatus()).isEqualTo(Status.DOWN);
@@ -179,14 +183,16 @@ class StarterTest {
         }
     }
 
-    /** Returns a port below those that the system gives to outgoing connections. */
-    private static String freeAddress() throws IOException {
+    /** Returns a free port below those that the system gives to outgoing connections. */
+    private static synchronized int freePort() throws IOException {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return "127.0.0.1:" + socket.getLocalPort();
+            try {
+                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
             } catch (BindException e) {
-                // Another program uses this port.
+                // Another test or program uses this port.
             }
         }
     }

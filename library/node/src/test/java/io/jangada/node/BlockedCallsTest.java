@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * User code that blocks the threads of a node: deadlines still hold, the log names the call, and the node can be
  * closed.
  */
-@Timeout(30)
+@Timeout(120)
 class BlockedCallsTest {
     private static final NodeId SELF = NodeId.of(1);
 
@@ -68,12 +68,12 @@ class BlockedCallsTest {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(10, TimeUnit.SECONDS);
+        return future.get(60, TimeUnit.SECONDS);
     }
 
     private void block() {
         try {
-            assertThat(release.await(25, TimeUnit.SECONDS)).isTrue();
+            assertThat(release.await(60, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -156,7 +156,7 @@ class BlockedCallsTest {
             entered.countDown();
             return blockWith("late");
         });
-        assertThat(entered.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(entered.await(60, TimeUnit.SECONDS)).isTrue();
         CompletableFuture<String> command = propose("a");
         CompletableFuture<Long> read = node.readBarrier();
         CompletableFuture<Integer> local = node.read(ReadLevel.LOCAL, () -> 1);
@@ -179,12 +179,12 @@ class BlockedCallsTest {
         CompletableFuture<Boolean> gate = node.read(() -> {
             entered.countDown();
             try {
-                return open.await(10, TimeUnit.SECONDS);
+                return open.await(60, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
         });
-        assertThat(entered.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(entered.await(60, TimeUnit.SECONDS)).isTrue();
         long last = node.status().raft().commitIndex() + commands;
         proposals.run();
         while (node.status().raft().commitIndex() < last) {
@@ -239,7 +239,7 @@ class BlockedCallsTest {
             all.add(node.propose(Group.bytes("c"), position -> block()));
         });
         // A node that is closed before this point does not start the batch.
-        assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(blocked.await(60, TimeUnit.SECONDS)).isTrue();
         CompletableFuture<String> last = propose("d");
         node.onStatusChange(status -> block());
         node.close(Duration.ofSeconds(1));

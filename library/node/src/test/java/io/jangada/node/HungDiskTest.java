@@ -114,15 +114,15 @@ class HungDiskTest {
         NodeConfig config = NodeConfig.of(RaftConfig.of(FIRST, Membership.ofVoters(FIRST)));
         try (LocalNode<String> real = LocalNode.assemble(config, ports, new Group.RecordingMachine(), 1)
                 .start()) {
-            assertThat(real.propose(Group.bytes("a")).get(10, TimeUnit.SECONDS)).isEqualTo("a#1");
+            assertThat(real.propose(Group.bytes("a")).get(60, TimeUnit.SECONDS)).isEqualTo("a#1");
             CompletableFuture<SnapshotMeta> taken = real.takeSnapshot();
-            assertThat(store.entered().await(10, TimeUnit.SECONDS)).isTrue();
-            assertThat(real.propose(Group.bytes("b")).get(10, TimeUnit.SECONDS)).isEqualTo("b#2");
-            assertThat(real.readBarrier().get(10, TimeUnit.SECONDS)).isPositive();
+            assertThat(store.entered().await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(real.propose(Group.bytes("b")).get(60, TimeUnit.SECONDS)).isEqualTo("b#2");
+            assertThat(real.readBarrier().get(60, TimeUnit.SECONDS)).isPositive();
             assertThat(real.status().health()).isEqualTo(Health.RUNNING);
             assertThat(taken).isNotDone();
             store.open().countDown();
-            assertThat(taken.get(10, TimeUnit.SECONDS).index()).isPositive();
+            assertThat(taken.get(60, TimeUnit.SECONDS).index()).isPositive();
         }
     }
 }

@@ -14,6 +14,7 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two groups in three processes: nodes in the same process share the transport and the threads, but nothing static. */
-@Timeout(60)
+@Timeout(120)
 class TwoGroupsTest {
     private static final GroupId ORDERS = new GroupId(7);
     private static final GroupId USERS = new GroupId(8);
@@ -49,10 +50,11 @@ class TwoGroupsTest {
         }
 
         void open(GroupId group) {
-            RaftConfig raft =
-                    new RaftConfig(id, MEMBERSHIP, Timing.ofMillis(20, 300, 600), Limits.DEFAULT, Options.DEFAULT);
-            NodeConfig config =
-                    NodeConfig.of(raft).withGroup(group).withSnapshots(new SnapshotPolicy(50, Long.MAX_VALUE));
+            RaftConfig raft = new RaftConfig(id, MEMBERSHIP, Timing.DEFAULT, Limits.DEFAULT, Options.DEFAULT);
+            NodeConfig config = NodeConfig.of(raft)
+                    .withGroup(group)
+                    .withRequestTimeout(Duration.ofMinutes(1))
+                    .withSnapshots(new SnapshotPolicy(50, Long.MAX_VALUE));
             Group.RecordingMachine machine = new Group.RecordingMachine();
             machines.put(group, machine);
             LocalNode.Ports ports = new LocalNode.Ports(new MemoryStorage(), new MemorySnapshots(), this, Clock.SYSTEM);
@@ -104,6 +106,12 @@ class TwoGroupsTest {
             process.open(ORDERS);
             process.open(USERS);
         });
+        List<LocalNode<String>> all = network.values().stream()
+                .flatMap(process -> process.nodes.values().stream())
+                .toList();
+        all.forEach(node -> node.readBarrier().join());
+        // A busy machine must not cause another election.
+        all.forEach(node -> node.reconfigure(settings -> settings.withTiming(Timing.ofMillis(50, 30_000, 45_000))));
     }
 
     @AfterEach
@@ -129,14 +137,14 @@ class TwoGroupsTest {
         }
         List<String> results = new ArrayList<>();
         for (CompletableFuture<String> one : all) {
-            results.add(one.get(20, TimeUnit.SECONDS));
+            results.add(one.get(60, TimeUnit.SECONDS));
         }
         return results;
     }
 
     private static List<String> read(Place process, GroupId group) throws Exception {
         Group.RecordingMachine machine = process.machine(group);
-        return process.node(group).read(() -> List.copyOf(machine.applied)).get(20, TimeUnit.SECONDS);
+        return process.node(group).read(() -> List.copyOf(machine.applied)).get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -156,8 +164,8 @@ class TwoGroupsTest {
         first.node(ORDERS).close();
         Place second = place(2);
         second.machine(ORDERS).failWith = new AssertionError("broken");
-        CompletableFuture<String> failing = second.node(ORDERS).propose(Group.bytes("order"));
-        assertThatThrownBy(() -> failing.get(20, TimeUnit.SECONDS)).isNotNull();
+        CompletableFuture<String> failing = second.node(ORDERS).propose(Group.bytes("order"), Duration.ofSeconds(1));
+        assertThatThrownBy(() -> failing.get(60, TimeUnit.SECONDS)).isNotNull();
         assertThat(proposeEverywhere(USERS, "user", 20)).hasSize(60);
     }
 
@@ -167,13 +175,13 @@ class TwoGroupsTest {
         for (GroupId group : List.of(ORDERS, USERS)) {
             String thread = first.node(group)
                     .read(() -> Thread.currentThread().getName())
-                    .get(20, TimeUnit.SECONDS);
+                    .get(60, TimeUnit.SECONDS);
             assertThat(thread).startsWith("process-1-user-");
         }
         CompletableFuture<Boolean> closing = first.node(USERS).read(() -> {
             first.node(USERS).close();
             return true;
         });
-        assertThatThrownBy(() -> closing.get(20, TimeUnit.SECONDS)).hasCauseInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> closing.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IllegalStateException.class);
     }
 }

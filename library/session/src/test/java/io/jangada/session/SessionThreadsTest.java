@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Several threads use one session, and others complete its commands, with the clock of the machine. */
-@Timeout(60)
+@Timeout(120)
 final class SessionThreadsTest {
     private static final int THREADS = 4;
     private static final int COMMANDS = 2000;
@@ -48,7 +48,7 @@ final class SessionThreadsTest {
                 group);
         try {
             Session<String> session =
-                    Session.open(lossy, OPTIONS, SessionClock.system()).get(20, TimeUnit.SECONDS);
+                    Session.open(lossy, OPTIONS, SessionClock.system()).get(60, TimeUnit.SECONDS);
             Map<String, String> results = new ConcurrentHashMap<>();
             List<CompletableFuture<Void>> threads = new ArrayList<>();
             for (int thread = 0; thread < THREADS; thread++) {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(120)
 final class SharedTimerTest {
 
     @Test
@@ -33,7 +33,7 @@ final class SharedTimerTest {
             });
         }
         for (CompletableFuture<Void> each : done) {
-            each.get(20, TimeUnit.SECONDS);
+            each.get(60, TimeUnit.SECONDS);
         }
         assertThat(threads).containsExactly("jangada-sessionstrue");
         assertThat(clock.nanoTime() - begin)
@@ -48,7 +48,7 @@ final class SharedTimerTest {
             CompletableFuture<String> ran = new CompletableFuture<>();
             SessionClock.on(executor)
                     .after(0, () -> ran.complete(Thread.currentThread().getName()));
-            assertThat(ran.get(20, TimeUnit.SECONDS)).isEqualTo("mine");
+            assertThat(ran.get(60, TimeUnit.SECONDS)).isEqualTo("mine");
         } finally {
             executor.shutdownNow();
         }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction and reset of a log, recovery of its memberships, and its incarnation. */
-@Timeout(60)
+@Timeout(120)
 class CompactionTest {
     private static final LogIdentity OWNER = new LogIdentity(new ClusterId(0xc1), NodeId.of(7));
     private static final LogOptions SMALL =

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes, reads and reopens a log in the file system. */
-@Timeout(60)
+@Timeout(120)
 class SegmentedLogTest {
     private static final LogIdentity OWNER = new LogIdentity(new ClusterId(0xc1), NodeId.of(7));
     private static final LogOptions SMALL = LogOptions.DEFAULT.withSegmentBytes(64 << 10);

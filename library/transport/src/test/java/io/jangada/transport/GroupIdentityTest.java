@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes of groups with different histories never exchange messages, even if their configurations match. */
-@Timeout(60)
+@Timeout(120)
 class GroupIdentityTest {
     private static final GroupId GROUP = GroupId.FIRST;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that lost its disk must not return as the old member. Its peers notice this by its incarnation. */
-@Timeout(60)
+@Timeout(120)
 class IncarnationTest {
     private static final GroupId GROUP = GroupId.FIRST;
     private static final long OLD_INCARNATION = 0xAAAA;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node gets valid and invalid input on its peer port. */
-@Timeout(60)
+@Timeout(120)
 class IncomingConnectionTest {
     private static final long CLUSTER = Net.CLUSTER.value();
     private static final byte[] GOOD_GREETING = RawPeer.greeting(0, CLUSTER, N2, N1);
@@ -41,13 +41,13 @@ class IncomingConnectionTest {
 
     private final Recorder receiver = new Recorder();
     private final List<RawPeer> openPeers = new ArrayList<>();
-    private TcpTransport node = startedLater();
+    private TcpTransport node = start(30_000);
 
-    private static TcpTransport startedLater() {
+    private static TcpTransport start(long greetingMillis) {
         try {
             return TcpTransport.start(Net.config(N1, Map.of(N2, Net.at(Net.freePort())))
                     .withLimits(new TransportLimits(4_096, 1 << 20, 1 << 20, 3, 4))
-                    .withTiming(TransportTiming.ofMillis(300, 500, 500, 2_000)));
+                    .withTiming(TransportTiming.ofMillis(greetingMillis, 500, 500, 30_000)));
         } catch (IOException e) {
             throw new IllegalStateException("cannot start the node under test: " + e.getMessage(), e);
         }
@@ -254,6 +254,8 @@ class IncomingConnectionTest {
 
     @Test
     void aSilentConnectionIsClosedInTime() throws Exception {
+        node.close();
+        node = start(300);
         try (RawPeer silent = connect();
                 RawPeer halfway = connect().send(new byte[] {'J', 'N', 'G', 'D', Protocol.VERSION, 0, 0})) {
             assertThat(silent.awaitEnd()).isZero();
@@ -271,6 +273,8 @@ class IncomingConnectionTest {
 
     @Test
     void theNumberOfConnectionsWithoutAGreetingIsLimited() throws Exception {
+        node.close();
+        node = start(2_000);
         List<RawPeer> silent = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             silent.add(connect());

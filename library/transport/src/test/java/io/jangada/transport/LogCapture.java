@@ -78,7 +78,7 @@ public final class LogCapture implements BeforeEachCallback, AfterEachCallback {
 
     /** Returns the next line that contains the text, and waits for it if necessary. Skips the lines before it. */
     public String await(String text) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (true) {
             String line = collector.unread.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (line == null) {
@@ -92,7 +92,7 @@ public final class LogCapture implements BeforeEachCallback, AfterEachCallback {
 
     /** Waits until any line, old or new, contains both texts. */
     public void awaitAny(String text, String other) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         synchronized (collector.unread) {
             while (lines().stream().noneMatch(line -> line.contains(text) && line.contains(other))) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());

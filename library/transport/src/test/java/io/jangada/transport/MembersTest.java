@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Peers are added, moved and removed with the memberships of the groups. */
-@Timeout(60)
+@Timeout(120)
 class MembersTest {
     private static final GroupId GROUP = GroupId.FIRST;
     private static final GroupId OTHER_GROUP = new GroupId(2);

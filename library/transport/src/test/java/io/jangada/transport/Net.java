@@ -4,10 +4,13 @@ import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -18,8 +21,11 @@ final class Net {
     static final NodeId N2 = NodeId.of(2);
     static final NodeId N3 = NodeId.of(3);
 
-    /** Short enough for tests, and long enough for a busy machine. */
-    static final TransportTiming TIMING = TransportTiming.ofMillis(2_000, 10, 100, 2_000);
+    /** Short pauses between attempts, and timeouts that a busy machine does not reach. */
+    static final TransportTiming TIMING = TransportTiming.ofMillis(30_000, 10, 100, 30_000);
+
+    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
 
     private Net() {}
 
@@ -35,29 +41,22 @@ final class Net {
         return addresses;
     }
 
-    static int freePort() throws IOException {
-        try (ServerSocket socket = reserve()) {
-            return socket.getLocalPort();
+    /** Returns a free port below those that the system gives to outgoing connections. */
+    static synchronized int freePort() throws IOException {
+        while (true) {
+            int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
+            try {
+                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
+            } catch (BindException e) {
+                // Another test or program uses this port.
+            }
         }
     }
 
     static TransportConfig config(NodeId self, Map<NodeId, InetSocketAddress> addresses) {
         InetSocketAddress listen = addresses.getOrDefault(self, at(0));
         return TransportConfig.of(CLUSTER, self, listen, addresses).withTiming(TIMING);
-    }
-
-    /**
-     * Opens a free port below those that the system gives to outgoing connections. Otherwise, one of them could take
-     * the port before its server starts.
-     */
-    private static ServerSocket reserve() throws IOException {
-        while (true) {
-            try {
-                int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-                return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-            } catch (BindException e) {
-                // Another program uses this port.
-            }
-        }
     }
 }

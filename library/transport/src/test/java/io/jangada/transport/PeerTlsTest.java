@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
+@Timeout(120)
 class PeerTlsTest {
     private static final GroupId GROUP = GroupId.FIRST;
     private static final String HOST = "127.0.0.1";

@@ -65,7 +65,7 @@ final class Recorder implements MessageReceiver {
 
     /** Returns the next message that the transport reports as not sent. */
     Message nextNotSent() throws InterruptedException {
-        return taken("report of a message that was not sent", notSent.poll(10, TimeUnit.SECONDS));
+        return taken("report of a message that was not sent", notSent.poll(60, TimeUnit.SECONDS));
     }
 
     /** Returns the peers that can read a membership with an identity. */
@@ -74,7 +74,7 @@ final class Recorder implements MessageReceiver {
     }
 
     Message nextMessage() throws InterruptedException {
-        return taken("message", messages.poll(10, TimeUnit.SECONDS));
+        return taken("message", messages.poll(60, TimeUnit.SECONDS));
     }
 
     NodeId nextConnected() throws InterruptedException {
@@ -82,7 +82,7 @@ final class Recorder implements MessageReceiver {
     }
 
     Connected next() throws InterruptedException {
-        return taken("connection", connected.poll(10, TimeUnit.SECONDS));
+        return taken("connection", connected.poll(60, TimeUnit.SECONDS));
     }
 
     int waiting() {

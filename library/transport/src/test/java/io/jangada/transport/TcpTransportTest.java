@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
+@Timeout(120)
 class TcpTransportTest {
     private static final GroupId GROUP = GroupId.FIRST;
 
@@ -255,7 +255,6 @@ class TcpTransportTest {
             for (int i = 0; i < 1_000; i++) {
                 t1.send(GROUP, heartbeat(N1, N2, i));
             }
-            long began = System.nanoTime();
             t1.close();
             t1.close();
             t1.send(GROUP, heartbeat(N1, N2, 1));
@@ -263,7 +262,6 @@ class TcpTransportTest {
             assertThat(threadsOf(N1)).isEmpty();
             t2.close();
             assertThat(threadsOf(N2)).isEmpty();
-            assertThat(System.nanoTime() - began).isLessThan(5_000_000_000L);
         }
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * <p>Regression: the thread saw an empty queue and then a new message, took this for a full connection, and waited for
  * a wake-up that never came. The peer got no more messages.
  */
-@Timeout(60)
+@Timeout(120)
 class WakeUpTest {
     private static final int SENDERS = 3;
     private static final int MESSAGES_EACH = Boolean.getBoolean("jangada.long") ? 60_000 : 15_000;

@@ -54,7 +54,7 @@ class CoordinationCommandsTest {
             assertThat(watching.err.toString()).contains("continuing as soon as a server answers");
             assertThat(code).isNotDone();
 
-            CompactionResponse unused = ServerEndpoint.parse(cluster.endpoint(1), Duration.ofSeconds(5))
+            CompactionResponse unused = ServerEndpoint.parse(cluster.endpoint(1), Duration.ofSeconds(60))
                     .kv()
                     .compact(CompactionRequest.newBuilder().setRevision(4).build());
             assertThat(other.run("watch", rest, "a/1", "--rev=2")).isEqualTo(ExitCode.FAILED);
@@ -80,7 +80,7 @@ class CoordinationCommandsTest {
     }
 
     private static void alarmsAreDisarmed(String endpoint) {
-        ServerEndpoint server = ServerEndpoint.parse(endpoint, Duration.ofSeconds(5));
+        ServerEndpoint server = ServerEndpoint.parse(endpoint, Duration.ofSeconds(60));
         for (AlarmType type : List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)) {
             AlarmResponse raised = server.maintenance()
                     .alarm(AlarmRequest.newBuilder()
@@ -151,16 +151,16 @@ class CoordinationCommandsTest {
         Path file = folder.resolve("key");
         try (TestTerminal first = new TestTerminal();
                 TestTerminal second = new TestTerminal()) {
-            CompletableFuture<Integer> holding = first.start("lock", endpoints, "mutex", "--ttl=1");
+            CompletableFuture<Integer> holding = first.start("lock", endpoints, "mutex", "--ttl=6");
             first.out.await(text -> text.endsWith("\n"));
             CompletableFuture<Integer> waiting = second.start(
-                    "lock", endpoints, "mutex", "--ttl=5", "sh", "-c", "echo $ETCD_LOCK_KEY > " + file + "; exit 7");
+                    "lock", endpoints, "mutex", "--ttl=60", "sh", "-c", "echo $ETCD_LOCK_KEY > " + file + "; exit 7");
             String lease = first.out.toString().strip().substring("mutex/".length());
             assertThat(waiting).isNotDone();
             new TestTerminal().succeeds("lease", "revoke", endpoints, lease);
-            assertThat(waiting.get(30, TimeUnit.SECONDS)).isEqualTo(7);
+            assertThat(waiting.get(60, TimeUnit.SECONDS)).isEqualTo(7);
             assertThat(file).content().startsWith("mutex/");
-            assertThat(holding.get(30, TimeUnit.SECONDS)).isEqualTo(ExitCode.FAILED);
+            assertThat(holding.get(60, TimeUnit.SECONDS)).isEqualTo(ExitCode.FAILED);
             assertThat(first.err.toString()).contains("Lost 'mutex': its lease was revoked");
         }
         TestTerminal afterwards = new TestTerminal();
@@ -172,9 +172,10 @@ class CoordinationCommandsTest {
         try (TestTerminal observer = new TestTerminal();
                 TestTerminal leader = new TestTerminal()) {
             CompletableFuture<Integer> observing = observer.start("elect", endpoints, "-l", "election");
-            CompletableFuture<Integer> leading = leader.start("elect", endpoints, "election", "@value");
-            observer.out.await(text -> text.endsWith("@value\n"));
+            CompletableFuture<Integer> leading = leader.start("elect", endpoints, "--ttl=60", "election", "@value");
+            // The leader comes first: if its command fails, the observer has nothing to print.
             leader.out.await(text -> text.endsWith("@value\n"));
+            observer.out.await(text -> text.endsWith("@value\n"));
             assertThat(observer.out.toString()).isEqualTo(leader.out.toString()).startsWith("election/");
             assertThat(observing).isNotDone();
             assertThat(leading).isNotDone();

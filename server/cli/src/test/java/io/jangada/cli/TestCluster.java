@@ -7,6 +7,7 @@ import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Real servers named n1, n2, ... in this JVM, on free ports of the loopback interface. */
 final class TestCluster implements AutoCloseable {
+    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
+
     private final List<Integer> ports;
     private final List<JangadaServer> servers = new ArrayList<>();
     private final @Nullable Path certificates;
@@ -46,6 +50,9 @@ final class TestCluster implements AutoCloseable {
             settings.put(Setting.LISTEN_CLIENT_URLS, "http://" + endpoint(i), "test");
             settings.put(Setting.LISTEN_PEER_URLS, peerUrl(i), "test");
             settings.put(Setting.INITIAL_CLUSTER, members, "test");
+            // A busy machine must neither fail a request nor cause an election.
+            settings.put(Setting.REQUEST_TIMEOUT, "60000", "test");
+            settings.put(Setting.ELECTION_TIMEOUT, "1000", "test");
             if (certificates != null) {
                 settings.put(Setting.PEER_CERT_FILE, certificates + "/n" + (i + 1) + ".crt", "test");
                 settings.put(Setting.PEER_KEY_FILE, certificates + "/n" + (i + 1) + ".key", "test");
@@ -77,17 +84,11 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns different ports on which no program listens now. */
     static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(reserve());
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
+        List<Integer> free = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            free.add(freePort());
         }
+        return free;
     }
 
     /** Returns the client address of a server; the first one has the number 0. */
@@ -108,17 +109,16 @@ final class TestCluster implements AutoCloseable {
         servers.forEach(JangadaServer::close);
     }
 
-    /**
-     * Opens a free port below those that the system gives to outgoing connections. Otherwise, one of them could take
-     * the port before its server starts.
-     */
-    private static ServerSocket reserve() throws IOException {
+    /** Returns a free port below those that the system gives to outgoing connections. */
+    private static synchronized int freePort() throws IOException {
         while (true) {
+            int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
             try {
-                int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-                return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
             } catch (BindException e) {
-                // Another program uses this port.
+                // Another test or program uses this port.
             }
         }
     }

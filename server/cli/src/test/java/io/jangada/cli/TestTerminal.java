@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Runs commands in this JVM and records their output. */
 final class TestTerminal implements AutoCloseable {
@@ -24,7 +26,7 @@ final class TestTerminal implements AutoCloseable {
         }
 
         synchronized void await(Predicate<String> expected) throws InterruptedException {
-            long end = System.nanoTime() + 30_000_000_000L;
+            long end = System.nanoTime() + 60_000_000_000L;
             while (!expected.test(toString())) {
                 long leftMillis = (end - System.nanoTime()) / 1_000_000;
                 assertThat(leftMillis)
@@ -36,7 +38,15 @@ final class TestTerminal implements AutoCloseable {
     }
 
     int run(String... arguments) {
-        return Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+        List<String> words = new ArrayList<>(List.of(arguments));
+        if (!words.contains("--timeout")) {
+            // The default of five seconds is too short for a busy machine.
+            IntStream.range(0, arguments.length)
+                    .filter(at -> arguments[at].startsWith("--endpoints"))
+                    .findFirst()
+                    .ifPresent(at -> words.add(at, "--timeout=60000"));
+        }
+        return Main.run(new PrintWriter(out, true), new PrintWriter(err, true), words.toArray(String[]::new));
     }
 
     void succeeds(String... arguments) {

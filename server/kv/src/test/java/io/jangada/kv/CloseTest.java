@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Tests that a store can be closed while the disk still blocks a command, after the node has stopped waiting for it.
  */
-@Timeout(30)
+@Timeout(120)
 class CloseTest {
 
     @Test

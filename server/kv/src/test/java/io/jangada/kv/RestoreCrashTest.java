@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,7 +61,7 @@ class RestoreCrashTest {
                 LockSupport.parkNanos(random.nextInt(60_000_000));
             } finally {
                 child.destroyForcibly();
-                assertThat(child.waitFor(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(child.waitFor(120, TimeUnit.SECONDS)).isTrue();
             }
             unfinished += Files.exists(folder.resolve("kv").resolve("restoring")) ? 1 : 0;
             try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("kv"))) {
@@ -73,12 +74,13 @@ class RestoreCrashTest {
 
     /** Restores 150,000 keys with 120 MB of values in a process whose heap is a quarter of that. */
     @Test
+    @Tag("slow")
     void memoryDoesNotGrowWithTheState(@TempDir Path folder) throws IOException, InterruptedException {
         Process child = start("-Xmx32m", List.of("large", folder.toString()));
         try (BufferedReader told = output(child)) {
             assertThat(told.readLine()).isEqualTo("same");
         }
-        assertThat(child.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(child.waitFor(120, TimeUnit.SECONDS)).isTrue();
         assertThat(child.exitValue()).isZero();
     }
 

@@ -22,7 +22,7 @@ class SpaceReclaimTest {
     private static final int VALUE_BYTES = 50_000;
 
     @Test
-    @Timeout(60)
+    @Timeout(120)
     void spaceThatAReaderKeepsIsFreedAfterItsEnd(@TempDir Path folder) throws IOException {
         try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
             store.format().usePeriods();

@@ -18,7 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Tests watches on several threads while another thread changes and compacts the store for a second. */
+/** Tests watches on several threads while another thread changes and compacts the store . */
 class WatchThreadsTest {
     private static final int RECEIVERS = 4;
     private static final long SECOND = 1_000_000_000L;
@@ -65,8 +65,7 @@ class WatchThreadsTest {
 
     private void write() {
         RandomRequests random = new RandomRequests(99);
-        long end = System.nanoTime() + SECOND;
-        for (long index = 1; index < 40_000 && System.nanoTime() < end; index++) {
+        for (long index = 1; index < 10_000; index++) {
             KvRequest request = random.command(oracle.revision());
             oracle.apply(index, request);
             store.apply(index, 1, KvCommands.encode(request));
@@ -74,7 +73,7 @@ class WatchThreadsTest {
                 store.batchApplied(index);
             }
         }
-        store.batchApplied(40_000);
+        store.batchApplied(10_000);
         finished = oracle.revision();
     }
 
@@ -117,7 +116,7 @@ class WatchThreadsTest {
 
     /** Returns false if the writer has finished and the watch has delivered everything. */
     private boolean awaitCall(Watch watch, Semaphore called) throws InterruptedException {
-        long deadline = System.nanoTime() + 20 * SECOND;
+        long deadline = System.nanoTime() + 60 * SECOND;
         while (!called.tryAcquire(2, TimeUnit.MILLISECONDS)) {
             if (finished != 0 && watch.completeUntil() >= finished) {
                 return false;

@@ -115,11 +115,16 @@ public final class ClientPort implements AutoCloseable {
     /** Rejects new calls, gives those in progress two seconds to end, and closes all connections. */
     @Override
     public void close() {
+        close(GRACE);
+    }
+
+    /** Like {@link #close()}, with this time for the calls in progress. */
+    public void close(Duration grace) {
         server.stopListening();
         services.stop(ServerError.STOPPED.status());
         streams.endAll();
         try {
-            server.awaitResponses(GRACE);
+            server.awaitResponses(grace);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -130,7 +130,7 @@ class DivergentMemberTest {
     }
 
     private ServerEndpoint endpoint(int server) {
-        return ServerEndpoint.parse("127.0.0.1:" + ports.get(server), Duration.ofSeconds(20));
+        return ServerEndpoint.parse("127.0.0.1:" + ports.get(server), Duration.ofSeconds(60));
     }
 
     private String peerUrl(int server) {
@@ -141,6 +141,7 @@ class DivergentMemberTest {
         String name = "n" + (server + 1);
         Settings settings = new Settings();
         settings.put(Setting.NAME, name, "test");
+        settings.put(Setting.REQUEST_TIMEOUT, "60000", "test");
         settings.put(Setting.DATA_DIR, folder.resolve(name).toString(), "test");
         settings.put(Setting.LISTEN_CLIENT_URLS, "http://127.0.0.1:" + ports.get(server), "test");
         settings.put(Setting.LISTEN_PEER_URLS, peerUrl(server), "test");

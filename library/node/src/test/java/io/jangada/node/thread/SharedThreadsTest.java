@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * A pool gives each worker the same guarantees as a thread of its own: one step at a time, no lost signals, exact
  * deadlines, and a clean end.
  */
-@Timeout(20)
+@Timeout(120)
 class SharedThreadsTest {
     private static final long MILLISECOND = 1_000_000;
 
@@ -47,12 +47,12 @@ class SharedThreadsTest {
 
     private static void end(WorkerRunner runner) {
         runner.stop();
-        assertThat(runner.awaitEnd(10_000 * MILLISECOND)).isTrue();
+        assertThat(runner.awaitEnd(60_000 * MILLISECOND)).isTrue();
     }
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
@@ -150,7 +150,7 @@ class SharedThreadsTest {
         }
         assertThat(runner.isCurrent()).isFalse();
         release.countDown();
-        stopper.join(10_000);
+        stopper.join(60_000);
         assertThat(stopper.isAlive()).isFalse();
         worker.signal.run();
         assertThat(steps).hasValue(1);

@@ -28,7 +28,7 @@ class WorkerThreadTest {
 
     /** Regression: a step that parks consumed the wake-up of stop(), and the thread slept forever. */
     @Test
-    @Timeout(20)
+    @Timeout(120)
     void stopIsHeardEvenIfTheStepConsumedItsWakeUp() throws InterruptedException {
         CountDownLatch inStep = new CountDownLatch(1);
         AtomicInteger steps = new AtomicInteger();
@@ -50,11 +50,11 @@ class WorkerThreadTest {
         };
         WorkerThread thread = new WorkerThread(worker, System::nanoTime, "test-worker");
         thread.start();
-        assertThat(inStep.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(inStep.await(60, TimeUnit.SECONDS)).isTrue();
         stopper[0] = new Thread(() -> end(thread), "test-stopper");
         stopper[0].start();
         stopperKnown.countDown();
-        stopper[0].join(10_000);
+        stopper[0].join(60_000);
         assertThat(stopper[0].isAlive()).isFalse();
         assertThat(steps).hasValue(1);
     }
@@ -73,7 +73,7 @@ class WorkerThreadTest {
     }
 
     @Test
-    @Timeout(20)
+    @Timeout(120)
     void workThatArrivesDuringAStepCausesAnotherStep() throws InterruptedException {
         CountDownLatch steps = new CountDownLatch(3);
         Scripted worker = new Scripted() {
@@ -88,7 +88,7 @@ class WorkerThreadTest {
         };
         WorkerThread thread = new WorkerThread(worker, System::nanoTime, "test-worker");
         thread.start();
-        assertThat(steps.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(steps.await(60, TimeUnit.SECONDS)).isTrue();
         end(thread);
     }
 }

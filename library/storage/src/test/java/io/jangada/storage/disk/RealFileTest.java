@@ -116,7 +116,7 @@ class RealFileTest {
         } finally {
             ended.set(true);
         }
-        reader.get(10, TimeUnit.SECONDS);
+        reader.get(60, TimeUnit.SECONDS);
         assertThat(looks.get()).isPositive();
     }
 

@@ -132,7 +132,7 @@ class TlsCredentialsTest {
     @Test
     void theOlderFormatOfAnRsaKeyIsRead() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
+        generator.initialize(1024);
         RSAPrivateCrtKey key = (RSAPrivateCrtKey) generator.generateKeyPair().getPrivate();
         byte[] encoded = Der.sequence(List.of(
                         BigInteger.ZERO,
@@ -163,6 +163,10 @@ class TlsCredentialsTest {
     @ValueSource(strings = {"EC", "RSA", "Ed25519", "RSASSA-PSS"})
     void aKeyMatchesOnlyItsOwnPublicKey(String algorithm) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        if (algorithm.startsWith("RSA")) {
+            // The default size takes many seconds.
+            generator.initialize(1024);
+        }
         var pair = generator.generateKeyPair();
         Path file = folder.write("any.key", pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
         PrivateKey read = PemFile.read(file).privateKey();

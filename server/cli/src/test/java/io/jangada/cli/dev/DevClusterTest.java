@@ -8,9 +8,13 @@ import io.jangada.server.net.PortCheck;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -23,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a local cluster whose server processes cannot start. */
 class DevClusterTest {
     private static final String SERVER_CLASS_PATH = "jangada.server.jar";
+
+    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
 
     private static final DevScreen SILENT = new DevScreen() {
         @Override
@@ -88,6 +95,11 @@ class DevClusterTest {
     }
 
     private static boolean isFree(int port) {
+        try {
+            CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (IOException e) {
+            return false;
+        }
         return PortCheck.problem(new HttpUrl(false, "127.0.0.1", port), "--base-port")
                 .isEmpty();
     }

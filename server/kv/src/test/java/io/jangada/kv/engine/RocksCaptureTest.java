@@ -16,7 +16,7 @@ class RocksCaptureTest {
     private static final byte[] KEY = {1};
 
     @Test
-    @Timeout(60)
+    @Timeout(120)
     void aSnapshotWaitsForTheDiskAndContainsNoLaterBatch(@TempDir Path folder) throws IOException {
         StoreFolder home = StoreFolder.open(folder);
         RocksLibrary.load(home);

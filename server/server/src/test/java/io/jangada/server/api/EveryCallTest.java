@@ -84,7 +84,7 @@ class EveryCallTest {
         port.node().failNext(new NotLeaderException(NodeId.NONE));
         ListenableFuture<PutResponse> waiting = calls.put(PUT);
         assertThat(kv.range(SERIALIZABLE).getCount()).isZero();
-        Thread stop = new Thread(port::stop, "stop");
+        Thread stop = new Thread(port::stopAfterAllCalls, "stop");
         stop.start();
         assertThatThrownBy(() -> {
                     while (true) {

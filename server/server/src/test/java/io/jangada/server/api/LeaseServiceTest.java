@@ -83,13 +83,13 @@ class LeaseServiceTest {
 
     @Test
     void aRevocationDeletesTheKeysOfTheLease() {
-        grant(7, 30);
+        grant(7, 3_000);
         put("b", 7);
         put("a", 7);
         put("c", 0);
         LeaseTimeToLiveResponse before = timeToLive(7);
-        assertThat(before.getGrantedTTL()).isEqualTo(30);
-        assertThat(before.getTTL()).isBetween(20L, 30L);
+        assertThat(before.getGrantedTTL()).isEqualTo(3_000);
+        assertThat(before.getTTL()).isBetween(2_000L, 3_000L);
         assertThat(before.getKeysList().stream().map(ByteString::toStringUtf8)).containsExactly("a", "b");
         assertThat(revoke(7)).isEqualTo(5);
         assertThat(kv.range(RangeRequest.newBuilder()

@@ -200,7 +200,7 @@ class MemoryLimitsTest {
         assertThatThrownBy(() -> untaken.body().collect().join()).hasRootCauseInstanceOf(ClosedSessionException.class);
         // The store can be closed only if no read uses it.
         CompletableFuture.runAsync(port.store()::close)
-                .orTimeout(20, TimeUnit.SECONDS)
+                .orTimeout(60, TimeUnit.SECONDS)
                 .join();
     }
 
@@ -250,7 +250,7 @@ class MemoryLimitsTest {
 
     /** Waits until no call holds memory: the server ends a call shortly after its client. */
     static void awaitFree(ClientBudget budget) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         while (budget.usedBytes(Use.REQUESTS) != 0 || budget.usedBytes(Use.WORK) != 0) {
             assertThat(System.nanoTime() - deadline)
                     .as("waiting for free memory")
@@ -262,7 +262,7 @@ class MemoryLimitsTest {
     private WebClient web() {
         return WebClient.builder("h2c://" + port.authority())
                 .factory(connection)
-                .responseTimeout(Duration.ofSeconds(20))
+                .responseTimeout(Duration.ofSeconds(60))
                 .maxResponseLength(0)
                 .build();
     }

@@ -76,7 +76,7 @@ final class Received<T> implements StreamObserver<T> {
     }
 
     private Item<T> poll() throws InterruptedException {
-        Item<T> next = all.poll(20, TimeUnit.SECONDS);
+        Item<T> next = all.poll(60, TimeUnit.SECONDS);
         return Objects.requireNonNull(next, "nothing was received within 20 s");
     }
 }

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -89,9 +90,28 @@ class RequestFieldsTest {
         }
     }
 
+    static Stream<Case> casesOfPut() throws IOException {
+        return cases().stream().filter(one -> one.method().equals("KV/Put"));
+    }
+
+    static Stream<Case> otherCases() throws IOException {
+        return cases().stream().filter(one -> !one.method().equals("KV/Put"));
+    }
+
     @ParameterizedTest
-    @MethodSource("cases")
+    @MethodSource("casesOfPut")
+    void anotherValueChangesTheOutcomeOfAPut(Case one) throws Exception {
+        check(one);
+    }
+
+    @ParameterizedTest
+    @MethodSource("otherCases")
+    @Tag("slow")
     void anotherValueChangesTheOutcome(Case one) throws Exception {
+        check(one);
+    }
+
+    private static void check(Case one) throws Exception {
         if (one.value().startsWith(SEE)) {
             String[] test = one.value().substring(SEE.length()).split("\\.", 2);
             assertThat(Stream.of(WatchServiceTest.class, RequestFieldsTest.class)

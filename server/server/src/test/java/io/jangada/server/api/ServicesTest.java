@@ -230,8 +230,11 @@ class ServicesTest {
     void aWriteWaitsForALeaderUntilTheClientsDeadline() {
         port.node().lead(NodeId.NONE, 4);
         port.node().failNext(new NotLeaderException(NodeId.NONE));
-        KVGrpc.KVBlockingStub hasty =
-                port.client().responseTimeout(Duration.ofSeconds(2)).build(KVGrpc.KVBlockingStub.class);
+        // The client only announces the deadline, so that it waits for an answer that a busy machine delays.
+        KVGrpc.KVBlockingStub hasty = port.client()
+                .responseTimeout(Duration.ZERO)
+                .setHeader("grpc-timeout", "500m")
+                .build(KVGrpc.KVBlockingStub.class);
         assertError(() -> hasty.put(WRITE), "UNAVAILABLE etcdserver: no leader");
     }
 

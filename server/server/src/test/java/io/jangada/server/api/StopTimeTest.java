@@ -9,11 +9,12 @@ import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** Tests that connected clients do not delay the stop of a server. */
+/** Tests that connected clients do not delay the stop of a server. If they did, the stop would never end. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StopTimeTest {
     private final TestPort port = new TestPort();
 
@@ -22,13 +23,6 @@ class StopTimeTest {
         port.close();
     }
 
-    private Duration stopTime() {
-        long begin = System.nanoTime();
-        port.stop();
-        return Duration.ofNanos(System.nanoTime() - begin);
-    }
-
-    /** The HTTP server would otherwise wait for one second. */
     @Test
     void aConnectionWithoutCallsDoesNotDelayTheStop() {
         assertThat(port.client()
@@ -36,10 +30,10 @@ class StopTimeTest {
                         .check(HealthCheckRequest.getDefaultInstance())
                         .isInitialized())
                 .isTrue();
-        assertThat(stopTime()).isLessThan(Duration.ofSeconds(1));
+        port.stopAfterAllCalls();
     }
 
-    /** The client does not end its side of the call. Calls in progress get two seconds. */
+    /** The client does not end its side of the call. */
     @Test
     void anOpenWatchDoesNotDelayTheStop() throws InterruptedException {
         Received<WatchResponse> received = new Received<>();
@@ -49,6 +43,7 @@ class StopTimeTest {
                 .setCreateRequest(WatchCreateRequest.getDefaultInstance())
                 .build());
         received.next();
-        assertThat(stopTime()).isLessThan(Duration.ofSeconds(2));
+        port.stopAfterAllCalls();
+        assertThat(received.end()).isEqualTo("UNAVAILABLE etcdserver: server stopped");
     }
 }

@@ -112,6 +112,11 @@ public final class TestPort implements AutoCloseable {
         port.close();
     }
 
+    /** Stops the port and waits until all calls in progress have ended, however long that takes. */
+    void stopAfterAllCalls() {
+        port.close(Duration.ofDays(1));
+    }
+
     KeyValueStore store() {
         return store;
     }
@@ -129,7 +134,7 @@ public final class TestPort implements AutoCloseable {
     public GrpcClientBuilder client() {
         return GrpcClients.builder("gproto+h2c://" + authority())
                 .factory(ClientFactory.ofDefault())
-                .responseTimeout(Duration.ofSeconds(20))
+                .responseTimeout(Duration.ofSeconds(60))
                 .maxResponseLength(0);
     }
 

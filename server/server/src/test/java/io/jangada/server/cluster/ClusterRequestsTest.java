@@ -41,7 +41,7 @@ class ClusterRequestsTest {
 
     @Test
     void aProposalReturnsItsResult() throws Exception {
-        assertThat(propose(Duration.ofSeconds(10)).get(10, TimeUnit.SECONDS)).isEqualTo("applied 1");
+        assertThat(propose(Duration.ofSeconds(10)).get(60, TimeUnit.SECONDS)).isEqualTo("applied 1");
     }
 
     @Test
@@ -53,7 +53,7 @@ class ClusterRequestsTest {
         assertThat(waiting).isNotDone();
         node.lead(SELF, 5);
 
-        assertThat(waiting.get(10, TimeUnit.SECONDS)).isEqualTo("applied 1");
+        assertThat(waiting.get(60, TimeUnit.SECONDS)).isEqualTo("applied 1");
         assertThat(node.calls()).isEqualTo(2);
     }
 
@@ -69,7 +69,7 @@ class ClusterRequestsTest {
     @Test
     void aRejectionByAKnownLeaderIsRetried() throws Exception {
         node.failNext(new NotLeaderException(NodeId.of(2)));
-        assertThat(propose(Duration.ofSeconds(30)).get(10, TimeUnit.SECONDS)).isEqualTo("applied 1");
+        assertThat(propose(Duration.ofSeconds(30)).get(60, TimeUnit.SECONDS)).isEqualTo("applied 1");
     }
 
     @Test
@@ -110,7 +110,7 @@ class ClusterRequestsTest {
     void anUnconfirmedReadIsRepeated() throws Exception {
         node.failNext(new ReadTimeoutException("no majority answered"));
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        assertThat(requests.readBarrier(deadline, timer).get(10, TimeUnit.SECONDS))
+        assertThat(requests.readBarrier(deadline, timer).get(60, TimeUnit.SECONDS))
                 .isZero();
         assertThat(node.calls()).isEqualTo(2);
     }
@@ -127,14 +127,14 @@ class ClusterRequestsTest {
         assertFailure(propose(Duration.ofSeconds(30)), ServerError.TOO_MANY_REQUESTS);
 
         node.lead(SELF, 5);
-        CompletableFuture.allOf(first, second, third).get(10, TimeUnit.SECONDS);
-        assertThat(propose(Duration.ofSeconds(30)).get(10, TimeUnit.SECONDS)).isEqualTo("applied 4");
+        CompletableFuture.allOf(first, second, third).get(60, TimeUnit.SECONDS);
+        assertThat(propose(Duration.ofSeconds(30)).get(60, TimeUnit.SECONDS)).isEqualTo("applied 4");
     }
 
     @Test
     void writesWaitWhileTheNodeIsOverloaded() throws Exception {
         node.failNext(new OverloadedException("full"));
-        assertThat(propose(Duration.ofSeconds(30)).get(10, TimeUnit.SECONDS)).startsWith("applied");
+        assertThat(propose(Duration.ofSeconds(30)).get(60, TimeUnit.SECONDS)).startsWith("applied");
         assertThat(node.calls()).isEqualTo(2);
     }
 
@@ -150,7 +150,7 @@ class ClusterRequestsTest {
     }
 
     private static void assertFailure(CompletableFuture<?> request, ServerError error) {
-        assertThatThrownBy(() -> request.get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> request.get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .isInstanceOfSatisfying(ServerException.class, failure -> assertThat(failure.error())

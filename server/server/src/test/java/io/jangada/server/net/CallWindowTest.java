@@ -90,7 +90,7 @@ class CallWindowTest {
 
     private void answer(int calls) throws InterruptedException {
         for (int i = 0; i < calls; i++) {
-            StreamObserver<PutResponse> put = Objects.requireNonNull(puts.poll(20, TimeUnit.SECONDS));
+            StreamObserver<PutResponse> put = Objects.requireNonNull(puts.poll(60, TimeUnit.SECONDS));
             eventLoops.execute(() -> {
                 put.onNext(PutResponse.getDefaultInstance());
                 put.onCompleted();
@@ -109,7 +109,7 @@ class CallWindowTest {
         // Streams are not limited, so this one shows that the server has read all before it.
         frames.headers(2 * CALLS + 1, "Watch/Watch");
         try (Socket greedy = connect(frames)) {
-            assertThat(watches.poll(20, TimeUnit.SECONDS)).isNotNull();
+            assertThat(watches.poll(60, TimeUnit.SECONDS)).isNotNull();
             assertThat(puts).hasSize(window);
             try (Socket other =
                     connect(new Http2Frames().begin().headers(1, "KV/Put").request(1, EMPTY))) {
@@ -131,7 +131,7 @@ class CallWindowTest {
         try (Socket impatient = connect(frames)) {
             assertThat(impatient.isConnected()).isTrue();
             for (int i = 0; i < CALLS; i++) {
-                assertThat(puts.poll(20, TimeUnit.SECONDS)).isNotNull();
+                assertThat(puts.poll(60, TimeUnit.SECONDS)).isNotNull();
             }
         }
     }

@@ -203,7 +203,7 @@ class ClientTlsTest {
             try (ClientPort port = open(false, List.of(version));
                     SSLSocket socket = (SSLSocket)
                             context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port.number())) {
-                socket.setSoTimeout(20_000);
+                socket.setSoTimeout(60_000);
                 request(socket, "/metrics");
                 assertThat(socket.getSession().getProtocol()).isEqualTo(version);
                 assertThat(read(socket))
@@ -236,7 +236,7 @@ class ClientTlsTest {
 
     private static long sessionCreationTime(SSLContext context, ClientPort port) throws IOException {
         try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port.number())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(60_000);
             request(socket, "/version");
             assertThat(read(socket)).startsWith("HTTP/1.1 200 ");
             return socket.getSession().getCreationTime();
@@ -247,7 +247,7 @@ class ClientTlsTest {
     void aClientWithoutTlsIsRejected() throws Exception {
         try (ClientPort port = open(false)) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.number())) {
-                socket.setSoTimeout(20_000);
+                socket.setSoTimeout(60_000);
                 request(socket, "/version");
                 assertThat(read(socket)).startsWith("HTTP/1.1 400 ").contains("Use https://");
             }

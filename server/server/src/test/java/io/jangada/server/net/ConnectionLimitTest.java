@@ -28,12 +28,12 @@ class ConnectionLimitTest {
                 exchange.respond(Response.json(200, "{}"));
                 return Exchange.Listener.NONE;
             },
-            new ClientLimits(new ClientBudget(256 << 20), 4, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientLimits(new ClientBudget(256 << 20), 4, Duration.ofSeconds(60), Duration.ofSeconds(60)));
 
     private Socket connect(byte... address) throws IOException {
         Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.port(), InetAddress.getByAddress(address), 0);
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(60_000);
         return socket;
     }
 
@@ -67,7 +67,7 @@ class ConnectionLimitTest {
     /** The server notices the end of a connection soon. */
     private String answerAfterClosing() throws IOException {
         String answer = "";
-        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         while (!answer.endsWith("200") && System.nanoTime() < end) {
             try (Socket next = connect(ONE)) {
                 answer = get(next);

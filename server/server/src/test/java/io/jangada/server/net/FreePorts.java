@@ -2,11 +2,11 @@ package io.jangada.server.net;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds ports for servers that start later. */
@@ -15,19 +15,24 @@ public final class FreePorts {
     /** From this port on, the system can give a free port to any other socket before the server starts. */
     private static final int FIRST_EPHEMERAL = 32_768;
 
+    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
+
     private FreePorts() {}
 
     /** Returns this many different free ports on the loopback address. */
-    public static List<Integer> take(int count) throws IOException {
-        Set<Integer> ports = new LinkedHashSet<>();
+    public static synchronized List<Integer> take(int count) throws IOException {
+        List<Integer> ports = new ArrayList<>();
         while (ports.size() < count) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, FIRST_EPHEMERAL);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                ports.add(socket.getLocalPort());
+            try {
+                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                ports.add(port);
             } catch (BindException e) {
-                // Another program uses this port.
+                // Another test or program uses this port.
             }
         }
-        return List.copyOf(ports);
+        return ports;
     }
 }

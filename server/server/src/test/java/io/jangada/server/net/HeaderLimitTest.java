@@ -35,7 +35,7 @@ class HeaderLimitTest {
 
     private void assertRejected(byte[] request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(60_000);
             socket.getOutputStream().write(request);
             StringBuilder received = new StringBuilder();
             while (received.indexOf("431") < 0) {

@@ -21,12 +21,15 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that send the start of something and never its end. The server waits 0.3 seconds for each part. */
+/** Clients that send the start of something and never its end. The server waits a second for each part. */
+@Execution(ExecutionMode.CONCURRENT)
 class SlowClientsTest {
-    private static final Duration PATIENCE = Duration.ofMillis(300);
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -60,7 +63,7 @@ class SlowClientsTest {
     private static Socket connectTo(@Nullable HttpServer server) throws IOException {
         Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(), Objects.requireNonNull(server).port());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(60_000);
         return socket;
     }
 

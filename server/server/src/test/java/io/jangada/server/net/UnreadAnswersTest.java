@@ -35,7 +35,7 @@ class UnreadAnswersTest {
             eventLoops,
             List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
             this::answer,
-            new ClientLimits(new ClientBudget(256 << 20), 10, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientLimits(new ClientBudget(256 << 20), 10, Duration.ofSeconds(60), Duration.ofSeconds(60)));
 
     @AfterEach
     void stop() {
@@ -72,10 +72,10 @@ class UnreadAnswersTest {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
             Thread sender = new Thread(() -> send(socket, requests), "sender");
             sender.start();
-            assertThat(paused.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(paused.await(60, TimeUnit.SECONDS)).isTrue();
             Thread reader = new Thread(() -> readAll(socket), "reader");
             reader.start();
-            assertThat(answered.tryAcquire(REQUESTS, 20, TimeUnit.SECONDS)).isTrue();
+            assertThat(answered.tryAcquire(REQUESTS, 60, TimeUnit.SECONDS)).isTrue();
             sender.join();
         }
         assertThat(mostPendingBytes).isLessThan(MAX_PENDING_BYTES);

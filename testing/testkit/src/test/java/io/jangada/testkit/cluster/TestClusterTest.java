@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests a small state machine on a {@link TestCluster}, as users do. */
-@Timeout(60)
+@Timeout(120)
 final class TestClusterTest {
     /** A list of words with snapshots. The result of a command is the new size. */
     private static final class Words implements StateMachine<Integer> {

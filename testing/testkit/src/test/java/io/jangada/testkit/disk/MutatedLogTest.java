@@ -51,7 +51,7 @@ class MutatedLogTest {
     private static void mutate(int from, int to) {
         int mutations = LOGS * (to - from);
         int[] outcomes = new int[4];
-        assertTimeoutPreemptively(Duration.ofMinutes(2), () -> {
+        assertTimeoutPreemptively(Duration.ofMinutes(5), () -> {
             for (int log = 0; log < LOGS; log++) {
                 Base base = base(log);
                 for (int i = from; i < to; i++) {

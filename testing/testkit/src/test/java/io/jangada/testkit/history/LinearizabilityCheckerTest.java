@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckerTest {
@@ -239,19 +240,16 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void checksTwentyThousandOperationsOfSixteenClientsInSeconds() {
+    void checksTwentyThousandOperationsOfSixteenClientsInFewSteps() {
         List<Operation<Op, String>> history = realisticHistory(20_000, 16, 50, 7);
-        long start = System.nanoTime();
         CheckResult result = checker.check(history);
-        long millis = (System.nanoTime() - start) / 1_000_000;
 
         assertThat(result.verdict()).as(result.explanation()).isEqualTo(Verdict.LINEARIZABLE);
-        assertThat(millis).isLessThan(5_000);
-        System.out.println(
-                "linearizability: 20,000 operations, 50 keys: " + millis + " ms, " + result.steps() + " steps");
+        assertThat(result.steps()).isLessThan(2L * history.size());
     }
 
     @Test
+    @Tag("slow")
     void checksALongHistoryOfOneKey() {
         assertThat(checker.check(realisticHistory(10_000, 16, 1, 8)).linearizable())
                 .isTrue();

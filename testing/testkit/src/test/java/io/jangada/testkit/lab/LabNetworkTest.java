@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,20 +20,16 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The course's own tests of its network, and tests of rules that they do not cover. Most run in virtual and in real
- * time.
+ * The course's own tests of its network, and tests of rules that they do not cover. Tests of durations run in virtual
+ * time, the others in real time too.
  */
-@Timeout(60)
-@Isolated("measures real time")
+@Timeout(120)
 class LabNetworkTest {
     private static final String SERVER = "server";
-    /** The tolerance for a busy machine in real time. Virtual time does not need it. */
-    private static final double SLACK_MILLIS = 100;
 
     /** A network with one server, used by a thread of the lab. */
     private static final class Net {
@@ -277,10 +274,9 @@ class LabNetworkTest {
         });
     }
 
-    @ParameterizedTest
-    @EnumSource(LabMode.class)
-    void callsOnADisabledEndFailLaterAndDoNotDelayOthers(LabMode mode) {
-        play(mode, net -> {
+    @Test
+    void callsOnADisabledEndFailLaterAndDoNotDelayOthers() {
+        play(LabMode.VIRTUAL, net -> {
             ClientEnd end = net.withEcho(1).disabledEnd(SERVER);
             List<CompletableFuture<Optional<Rpc>>> hanging = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
@@ -293,7 +289,7 @@ class LabNetworkTest {
             assertThat(net.call(end, rpc(1, 1))).isPresent();
             assertThat(net.millis() - began).isLessThan(30);
             hanging.forEach(call -> assertThat(net.time.await(call)).isEmpty());
-            assertThat(net.millis()).isLessThan(99 + SLACK_MILLIS);
+            assertThat(net.millis()).isLessThan(99 + 1);
             assertThat(net.network.count(SERVER)).isEqualTo(1);
             assertThat(net.network.totalCount()).isEqualTo(21);
             assertThat(net.network.totalBytes()).isEqualTo(20 + 1 + 1);
@@ -323,16 +319,20 @@ class LabNetworkTest {
     /** Checks a call whose connection breaks while the handler runs. */
     private static void breaksWhileHandled(LabMode mode, Consumer<Net> breaking) {
         play(mode, net -> {
-            List<Consumer<Rpc>> kept = new ArrayList<>();
+            List<Consumer<Rpc>> kept = new CopyOnWriteArrayList<>();
             net.network.addServer(SERVER, (from, request, reply) -> kept.add(reply));
             ClientEnd end = net.end();
             CompletableFuture<Optional<Rpc>> call = end.call(rpc(1, 5));
-            net.time.sleep(250);
+            do {
+                net.time.sleep(250);
+            } while (kept.isEmpty());
             assertThat(call).isNotDone();
             double broken = net.millis();
             breaking.accept(net);
             assertThat(net.time.await(call)).isEmpty();
-            assertThat(net.millis() - broken).isLessThan(100 + SLACK_MILLIS);
+            if (mode == LabMode.VIRTUAL) {
+                assertThat(net.millis() - broken).isLessThan(100 + 1);
+            }
             kept.get(0).accept(rpc(1, 50));
             net.time.sleep(5);
             assertThat(net.network.totalBytes()).isEqualTo(5);
@@ -395,10 +395,9 @@ class LabNetworkTest {
     }
 
     /** Regression test: if the connection broke during the delay, the reply was lost but counted. */
-    @ParameterizedTest
-    @EnumSource(LabMode.class)
-    void aHeldReplyArrivesThoughTheConnectionIsBrokenByThen(LabMode mode) {
-        play(mode, net -> {
+    @Test
+    void aHeldReplyArrivesThoughTheConnectionIsBrokenByThen() {
+        play(LabMode.VIRTUAL, net -> {
             net.withEcho(3).network.setLongReordering(true);
             ClientEnd end = net.end();
             List<CompletableFuture<Optional<Rpc>>> calls = new ArrayList<>();
@@ -413,7 +412,7 @@ class LabNetworkTest {
                 assertThat(net.time.await(calls.get(i)).orElseThrow().bytes()[0])
                         .isEqualTo((byte) i);
             }
-            assertThat(net.millis()).isLessThan(2_199 + 20 + SLACK_MILLIS);
+            assertThat(net.millis()).isLessThan(2_199 + 20 + 1);
             assertThat(net.network.totalBytes()).isEqualTo(12 * 2 + 12 * 3);
         });
     }

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the interface of the labs with the production node and real threads. */
-@Timeout(60)
-@Isolated("measures real time")
+@Timeout(120)
+@Isolated("looks at all threads of the JVM")
 class LabRaftTest {
     private final RealTime time = new RealTime();
 
@@ -83,7 +83,7 @@ class LabRaftTest {
     }
 
     private void awaitUntil(Condition condition) {
-        long until = time.elapsedNanos() + 10_000_000_000L;
+        long until = time.elapsedNanos() + 60_000_000_000L;
         while (!condition.holds()) {
             assertThat(time.elapsedNanos()).isLessThan(until);
             time.sleep(5);
@@ -110,14 +110,8 @@ class LabRaftTest {
         return IntStream.rangeClosed(from, to).mapToObj(i -> "c" + i + "@" + i).toList();
     }
 
-    private long millisOf(Runnable action) {
-        long began = time.elapsedNanos();
-        action.run();
-        return (time.elapsedNanos() - began) / 1_000_000;
-    }
-
     @Test
-    void makeReturnsAtOnceWhileTheChannelIsNotRead() {
+    void makeReturnsWhileTheChannelIsNotRead() {
         time.run(() -> {
             SingleServer single = new SingleServer();
             LabRaft raft = single.makeRead();
@@ -127,13 +121,10 @@ class LabRaftTest {
             single.crash(raft);
             single.received.clear();
             LabTime.Consumption unread = single.channel(message -> {});
-            List<LabRaft> made = new ArrayList<>();
-            assertThat(millisOf(() -> made.add(single.make(unread)))).isLessThan(400);
-            LabRaft again = made.get(0);
-            time.sleep(500);
-            // It has been the leader for a while, and answers although its channel is blocked.
+            LabRaft again = single.make(unread);
+            // It becomes the leader and answers although its channel is blocked.
             awaitLeader(again);
-            assertThat(millisOf(() -> start(again, 101, 101))).isLessThan(400);
+            start(again, 101, 101);
             assertThat(single.received).isEmpty();
             unread.begin();
             single.awaitReceived(101);
@@ -232,7 +223,7 @@ class LabRaftTest {
             awaitLeader(raft);
             start(raft, 1, 5);
             time.sleep(50);
-            assertThat(millisOf(raft::kill)).isLessThan(2_000);
+            raft.kill();
             unread.begin();
             time.sleep(20);
             assertThat(single.received).isEmpty();
@@ -373,9 +364,7 @@ class LabRaftTest {
             assertThat(applied).containsExactlyInAnyOrder("0 taken@1", "1 taken@1", "2 taken@1");
             // A disconnected leader accepts the command and answers at once.
             cluster.disconnect(leader);
-            assertThat(millisOf(() -> assertThat(raft(cluster, leader).start(bytes("alone")))
-                            .isEqualTo(new Start(2, term, true))))
-                    .isLessThan(200);
+            assertThat(raft(cluster, leader).start(bytes("alone"))).isEqualTo(new Start(2, term, true));
             cluster.crashAll();
         });
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests an unbuffered channel: a sender waits for a receiver, and closing releases all threads. */
-@Timeout(30)
+@Timeout(120)
 class RendezvousChannelTest {
     private final RendezvousChannel channel = new RendezvousChannel();
     private final List<String> done = Collections.synchronizedList(new ArrayList<>());
@@ -30,7 +30,7 @@ class RendezvousChannelTest {
     }
 
     private static void awaitWaiting(Thread thread) {
-        long until = System.nanoTime() + 10_000_000_000L;
+        long until = System.nanoTime() + 60_000_000_000L;
         while (thread.getState() != Thread.State.WAITING && System.nanoTime() < until) {
             Thread.onSpinWait();
         }

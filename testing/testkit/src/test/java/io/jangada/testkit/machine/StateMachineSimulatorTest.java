@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Finds bugs in small state machines. */
@@ -277,6 +278,7 @@ final class StateMachineSimulatorTest {
     }
 
     @Test
+    @Tag("slow")
     void commandsReachAStateMachineInsideSessions() {
         var simulator = StateMachineSimulator.of(() -> inSessions(new Counter()), StateMachineSimulatorTest::command)
                 .model(() -> inSessions(new Counter()));
@@ -317,6 +319,7 @@ final class StateMachineSimulatorTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunWithoutAnExecutedCommandFails() {
         byte[] ofUnknownSession = SessionCommand.of(1_000_000, 1, 0, 0, new byte[] {1});
         assertThatThrownBy(StateMachineSimulator.of(() -> inSessions(new Counter()), random -> ofUnknownSession)::run)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(120)
 class FaultProxyTest {
     private static final int SILENCE_MILLIS = 200;
 
@@ -61,7 +61,7 @@ class FaultProxyTest {
     }
 
     private Socket atServer() throws InterruptedException {
-        Socket socket = accepted.poll(10, TimeUnit.SECONDS);
+        Socket socket = accepted.poll(60, TimeUnit.SECONDS);
         assertThat(socket).isNotNull();
         return socket;
     }
@@ -73,7 +73,7 @@ class FaultProxyTest {
     }
 
     private static void expect(Socket at, String text) throws IOException {
-        at.setSoTimeout(10_000);
+        at.setSoTimeout(60_000);
         InputStream in = at.getInputStream();
         byte[] bytes = in.readNBytes(text.length());
         if (bytes.length < text.length()) {
@@ -88,7 +88,7 @@ class FaultProxyTest {
     }
 
     private static void expectEnd(Socket at) throws IOException {
-        at.setSoTimeout(10_000);
+        at.setSoTimeout(60_000);
         try {
             assertThat(at.getInputStream().read()).isEqualTo(-1);
         } catch (SocketTimeoutException e) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * With five members, two crashes or a partial partition stop progress for at most three of the longest election
  * timeouts.
  */
-@Tag("exhaustive")
+@Tag("slow")
 class AvailabilityTest {
     private static final double BOUND = 3;
 

@@ -11,6 +11,7 @@ import io.jangada.core.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requires that the simulator exercises every method of a node and every option of the core. */
@@ -18,6 +19,7 @@ class CoverageTest {
     private static final int SEEDS = 1_000;
 
     @Test
+    @Tag("slow")
     void theFirstSeedsExerciseEveryMethodAndOption() {
         SimStats stats = new SimStats();
         for (long seed = 1; seed <= SEEDS && !missing(stats.coverage()).isEmpty(); seed++) {

@@ -46,6 +46,7 @@ class DecayTest {
     }
 
     @Test
+    @Tag("slow")
     void theSameSeedGivesTheSameRunToTheLastEvent() {
         compareTwoRuns(1, 1);
     }

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
  * written once, although the worker repeats failed calls.
  */
 final class CountingWorker implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long PAUSE_NANOS = 250_000_000;
     private static final int PROGRESS = 3;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Uses an embedded server through jetcd, as the tests of its users do. */
 @WithJangada
-@Timeout(60)
+@Timeout(120)
 final class EmbeddedServerTest {
     private final Client client;
 
@@ -50,7 +50,7 @@ final class EmbeddedServerTest {
 
     @Test
     void deletesTheKeysOfAnExpiredLease() throws Exception {
-        long lease = await(client.getLeaseClient().grant(1)).getID();
+        long lease = await(client.getLeaseClient().grant(4)).getID();
         long revision = put("leased", PutOption.builder().withLeaseId(lease).build());
 
         assertThat(firstEvent("leased", revision + 1).getEventType()).isEqualTo(WatchEvent.EventType.DELETE);

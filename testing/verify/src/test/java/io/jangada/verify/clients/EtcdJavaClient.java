@@ -49,7 +49,7 @@ final class EtcdJavaClient implements TestedClient {
     @Override
     public void watch(String key) throws Exception {
         KvClient.Watch watch = client.getKvClient().watch(bytes(key)).start(new Values());
-        watch.get(10, TimeUnit.SECONDS);
+        watch.get(60, TimeUnit.SECONDS);
     }
 
     @Override
@@ -59,7 +59,7 @@ final class EtcdJavaClient implements TestedClient {
 
     @Override
     public List<String> hold(String name, int ttlSeconds) throws Exception {
-        long lease = client.getSessionLease().get(10, TimeUnit.SECONDS);
+        long lease = client.getSessionLease().get(60, TimeUnit.SECONDS);
         ByteString leased = bytes("leased/" + name);
         client.getKvClient().put(leased, bytes(name), lease).sync();
         ByteString lock =
@@ -75,7 +75,7 @@ final class EtcdJavaClient implements TestedClient {
         CountDownLatch won = new CountDownLatch(1);
         started.addListener(leads -> won.countDown());
         started.start();
-        if (!won.await(10, TimeUnit.SECONDS)) {
+        if (!won.await(60, TimeUnit.SECONDS)) {
             throw new IllegalStateException("won no election within 10 s");
         }
         return prefix + candidate;

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** Runs Debian's etcdctl with fixed endpoints. Without etcdctl, the test is skipped. */
 final class Etcdctl {
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(20);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(60);
 
     private final Path program;
     private final Path folder;
@@ -32,14 +32,14 @@ final class Etcdctl {
         this.options = options;
     }
 
-    /** Returns an etcdctl that waits longer than two seconds for a login, which needs much CPU time. */
-    Etcdctl waitingForLogins() {
-        return new Etcdctl(folder, endpoints, List.of("--dial-timeout=15s", "--command-timeout=15s"));
+    /** Returns an etcdctl that waits longer than the default of two seconds for a connection and five for an answer. */
+    Etcdctl patient() {
+        return new Etcdctl(folder, endpoints, List.of("--dial-timeout=50s", "--command-timeout=50s"));
     }
 
     /** Returns an etcdctl with other endpoints. */
     Etcdctl at(List<String> others) {
-        return new Etcdctl(folder, others);
+        return new Etcdctl(folder, others, options);
     }
 
     /** Runs a command, which must succeed, and returns its output. */

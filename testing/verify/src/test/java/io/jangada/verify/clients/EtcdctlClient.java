@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /** etcdctl, with a process for each request, and processes that run all the time. */
 final class EtcdctlClient implements TestedClient {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final List<ChildProcess> running = new ArrayList<>();
     private final Etcdctl etcdctl;

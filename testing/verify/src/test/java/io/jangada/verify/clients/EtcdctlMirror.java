@@ -7,14 +7,14 @@ import java.util.List;
 
 /** A running {@code etcdctl make-mirror}, which copies keys to another prefix of the same cluster. */
 final class EtcdctlMirror implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Etcdctl copies;
     private final String key;
     private final ChildProcess process;
 
     EtcdctlMirror(Etcdctl source, String destination, String suffix) {
-        this.copies = source.at(List.of(destination));
+        this.copies = source.at(List.of(destination)).patient();
         this.key = "mirrored" + suffix;
         this.process = source.start(
                 key + ".log", "make-mirror", "--prefix", key, "--dest-prefix", "copy-of-" + key, destination);

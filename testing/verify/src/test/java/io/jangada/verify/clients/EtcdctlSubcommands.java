@@ -14,7 +14,7 @@ import java.util.List;
  * {@link EtcdctlUsersTest} runs, and {@code migrate}, which reads a data folder of etcd 2.
  */
 final class EtcdctlSubcommands {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Path folder;
     /** The revision at the end of the last run. Watches that started later do not need older revisions. */
@@ -26,7 +26,7 @@ final class EtcdctlSubcommands {
 
     /** Runs the subcommands against a cluster of three voters. All endpoints must work. */
     void tryAll(List<String> endpoints) {
-        Etcdctl etcdctl = new Etcdctl(folder, endpoints);
+        Etcdctl etcdctl = new Etcdctl(folder, endpoints).patient();
         String revision = keys(etcdctl);
         leases(etcdctl);
         locksAndElections(etcdctl);

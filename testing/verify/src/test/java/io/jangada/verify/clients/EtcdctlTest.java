@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
  * with Ctrl-C. Continues it with TLS, and runs the commands that {@code ./jangada dev} prints.
  */
 @Timeout(240)
+@Tag("slow")
 final class EtcdctlTest {
     private static final Duration START_LIMIT = Duration.ofSeconds(90);
 
     private final Path folder;
-    private final int basePort = freeBasePort();
+    private final int basePort = FreePorts.takeRange(22);
     private final List<String> endpoints = IntStream.of(0, 10, 20)
             .mapToObj(offset -> "127.0.0.1:" + (basePort + offset))
             .toList();
@@ -73,7 +75,7 @@ final class EtcdctlTest {
     }
 
     private void tryCommands(String endpoint) {
-        Etcdctl etcdctl = new Etcdctl(folder, List.of(endpoint));
+        Etcdctl etcdctl = new Etcdctl(folder, List.of(endpoint)).patient();
         assertThat(etcdctl.call("put", "kept", "stays")).isEqualTo("OK\n");
         assertThat(etcdctl.call("endpoint", "status", "-w", "table"))
                 .contains("IS LEADER")
@@ -86,7 +88,7 @@ final class EtcdctlTest {
                 "dev", "--data-dir", folder.resolve("the data").toString(), "--base-port", Integer.toString(basePort)));
         words.addAll(List.of(options));
         ChildProcess dev = ChildProcess.start(
-                StartScript.command(words.toArray(String[]::new)),
+                ChildProcess.interruptible(StartScript.command(words.toArray(String[]::new))),
                 folder,
                 Map.of("JAVA_HOME", System.getProperty("java.home"), "JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1"),
                 folder.resolve(log));
@@ -111,23 +113,11 @@ final class EtcdctlTest {
                 .as("nodes run the server jar, which does not contain the testkit")
                 .allMatch(node -> node.info().commandLine().orElse("").contains("/server/server/target/"));
         dev.interrupt();
-        assertThat(dev.awaitExit(Duration.ofSeconds(30))).as(dev.log()).isZero();
+        assertThat(dev.awaitExit(START_LIMIT)).as(dev.log()).isZero();
         Waiting.until(
                 "all nodes have stopped",
-                Duration.ofSeconds(10),
+                START_LIMIT,
                 () -> nodes.stream().noneMatch(ProcessHandle::isAlive),
                 dev::log);
-    }
-
-    /** Returns a base port for {@code ./jangada dev}. All ports that the command derives from it are free. */
-    private static int freeBasePort() {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int base = FreePorts.take(1).get(0);
-            if (base <= 65_000
-                    && FreePorts.areFree(List.of(base, base + 1, base + 10, base + 11, base + 20, base + 21))) {
-                return base;
-            }
-        }
-        throw new IllegalStateException("Found no free range of ports in 100 attempts.");
     }
 }

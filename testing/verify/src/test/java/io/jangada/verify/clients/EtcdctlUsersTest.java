@@ -46,7 +46,7 @@ final class EtcdctlUsersTest {
     @EnumSource
     void usersAndRolesWork(Server server) {
         try (KvTarget target = start(server)) {
-            Etcdctl etcdctl = new Etcdctl(folder, target.endpoints()).waitingForLogins();
+            Etcdctl etcdctl = new Etcdctl(folder, target.endpoints()).patient();
             addUsers(etcdctl);
             assertThat(etcdctl.fail("auth", "enable")).contains("etcdserver: root user does not exist");
             assertThat(etcdctl.call("user", "add", "root:pw")).isEqualTo("User root created\n");

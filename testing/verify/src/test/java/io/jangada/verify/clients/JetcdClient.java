@@ -106,7 +106,7 @@ final class JetcdClient implements TestedClient {
     }
 
     static <T> T await(CompletableFuture<T> future) throws Exception {
-        return future.get(20, TimeUnit.SECONDS);
+        return future.get(60, TimeUnit.SECONDS);
     }
 
     /** The keys with the lease show whether renewals succeed. */

@@ -27,12 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
  * may be lost, watches must report each change once and in order, and the clients must keep their leases, locks and
  * elections.
  */
+@Tag("slow")
 final class LeaderKillClientsTest {
     private static final int ROUNDS = Boolean.getBoolean("jangada.long") ? 10 : 1;
     /** The shortest time that IBM's client supports. */
     private static final int TTL_SECONDS = 7;
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Path folder;
 

@@ -18,7 +18,7 @@ final class PythonClient implements TestedClient {
     /** The Python of Debian, which has the packages. */
     private static final String PYTHON = "/usr/bin/python3";
 
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final InteractiveProcess process;
     private int answers;

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Takes a backup of a cluster under load and starts a new cluster from it, with real processes and the commands of an
  * operator.
  */
+@Tag("slow")
 final class BackupTest {
     private static final int WRITERS = 3;
     private static final int WRITES_BEFORE = 150;
@@ -170,7 +172,7 @@ final class BackupTest {
 
     /** Pauses the client during the transfer, so that the server is always killed before the end. */
     @Test
-    @Timeout(value = 180, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void noFileRemainsIfTheServerIsKilledDuringABackup() throws Exception {
         Path file = folder.resolve("broken");
         Path part = folder.resolve("broken.part");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Changes all certificates of a cluster while clients use it, with the steps in {@code docs/server/tls.md}: only files
  * are replaced. Members and clients have separate copies of the files, as on separate machines.
  */
+@Tag("slow")
 final class CertificateChangeTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final List<String> MEMBERS = List.of("n1", "n2", "n3");
@@ -38,7 +39,7 @@ final class CertificateChangeTest {
     }
 
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void noOperationFailsWhileCertificatesAndTheAuthorityChange() throws Exception {
         changeAll(2, false);
     }

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Damages the key-value store and the snapshots of a stopped member whose log has been compacted. The member must
  * recover without help from an operator if there is another copy of the data.
  */
+@Tag("slow")
 final class DamagedDataTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int BATCH = 120;
@@ -98,7 +100,7 @@ final class DamagedDataTest {
     }
 
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void theOnlyCopyIsKeptAndTheServerReportsWhatToDo() throws IOException {
         try (RealCluster cluster = RealCluster.start(1, 0, folder, SMALL_LOG);
                 MemberChannels channels = new MemberChannels(cluster.endpoints())) {
@@ -219,7 +221,7 @@ final class DamagedDataTest {
 
     private static long count(MemberChannels channels, int member) {
         try {
-            return channels.kv(member, Duration.ofSeconds(2))
+            return channels.kv(member, Duration.ofSeconds(10))
                     .range(RangeRequest.newBuilder()
                             .setKey(ByteString.copyFrom(new byte[1]))
                             .setRangeEnd(ByteString.copyFrom(new byte[1]))

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ final class FolderRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void aReadOnlyFolder() {
         try (Mount mount = Mount.readOnly(data)) {
             assertThat(refusal("n1"))
@@ -93,6 +95,7 @@ final class FolderRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void aReadOnlyLog() {
         try (Mount mount = Mount.readOnly(data.resolve("raft"))) {
             assertThat(refusal("n1"))
@@ -102,6 +105,7 @@ final class FolderRefusalTest {
 
     /** Java can load the RocksDB library neither from the store nor from the folder for temporary files. */
     @Test
+    @Tag("slow")
     void aFolderOnANoexecDisk() {
         try (Mount mount = Mount.withoutPrograms(data)) {
             List<String> command = new ArrayList<>(serverCommand("n1"));
@@ -118,6 +122,7 @@ final class FolderRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void aLogOfANewerVersion() throws IOException {
         Path identity = data.resolve("raft").resolve("IDENTITY");
         byte[] bytes = Files.readAllBytes(identity);
@@ -139,6 +144,7 @@ final class FolderRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void aFolderOfANewerVersion() throws IOException {
         Path member = data.resolve("MEMBER");
         String text = Files.readString(member);

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills the disks until writes are rejected. After clients delete and compact data, writes must be accepted again,
  * without a restart and without other help.
  */
+@Tag("slow")
 final class FreedSpaceTest {
     private static final int DISK_MEGABYTES = 900;
     private static final long MEGABYTE = 1 << 20;
@@ -37,7 +39,7 @@ final class FreedSpaceTest {
 
     private static final int MAX_PUTS = 400;
     private static final int KEYS_PER_DELETION = 16;
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(20);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(60);
     private static final Duration RELIEF_LIMIT = Duration.ofSeconds(60);
 
     private final Path folder;

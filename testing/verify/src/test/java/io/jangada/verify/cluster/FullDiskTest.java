@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,14 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Fills the disks of real nodes, each of which has its own small file system. Nodes must continue without a restart.
  */
+@Tag("slow")
 final class FullDiskTest {
     private static final int DISK_MEGABYTES = 700;
     private static final long MEGABYTE = 1 << 20;
     private static final long RESERVE = 128 * MEGABYTE;
     private static final int MAX_PUTS = 400;
     private static final String REFUSED_FOR_SPACE = "jangada_requests_refused_total{limit=\"space\"}";
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
-    private static final Duration CHANGE_LIMIT = Duration.ofSeconds(30);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(60);
+    private static final Duration CHANGE_LIMIT = Duration.ofSeconds(60);
 
     private final Path folder;
     private final List<Mount> disks = new ArrayList<>();

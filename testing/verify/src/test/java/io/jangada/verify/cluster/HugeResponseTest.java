@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends a transaction of 1 MB whose response would have 4 GB, eight times the heap of the server. */
+@Tag("slow")
 final class HugeResponseTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -30,7 +32,7 @@ final class HugeResponseTest {
             RangeRequest.newBuilder().setKey(KEY).build();
 
     @Test
-    @Timeout(value = 180, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void theServerAppliesItAndAppliesItAgainAfterACrash(@TempDir Path folder) throws IOException {
         try (RealCluster cluster = RealCluster.start(1, 0, folder, List.of("--request-timeout", "60000"))) {
             try (MemberChannels channels = new MemberChannels(cluster.endpoints())) {

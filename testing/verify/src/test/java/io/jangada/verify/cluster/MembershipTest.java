@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Changes the members of a running cluster under load, with the commands of an operator. No operation of a client may
  * fail.
  */
+@Tag("slow")
 final class MembershipTest {
     private static final int CLIENTS = 8;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -50,13 +51,12 @@ final class MembershipTest {
     }
 
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void aMemberIsReplacedWithoutAFailedOperation() {
         replaceMembers(1);
     }
 
     @Test
-    @Tag("long")
     @Timeout(value = 240, unit = TimeUnit.SECONDS)
     void allMembersAreReplacedWithoutAFailedOperation() {
         replaceMembers(3);
@@ -78,7 +78,7 @@ final class MembershipTest {
             load.beginRound(count);
             awaitOperations(cluster, load, 200);
             load.stop();
-            StateResponse state = operator.look(count + 2).orElseThrow();
+            StateResponse state = channels.state(count + 2, LIMIT);
             assertThat(Operator.names(state)).containsExactly("n" + (count + 1), "n" + (count + 2), "n" + (count + 3));
             assertThat(state.getMembership().getMembersList()).allMatch(MemberState::getVoter);
             assertThat(state.getFirstIndex())
@@ -169,8 +169,14 @@ final class MembershipTest {
     }
 
     private String etcdctl(Path etcdctl, String endpoints, String... words) {
-        List<String> command =
-                new ArrayList<>(List.of("env", "ETCDCTL_API=3", etcdctl.toString(), "--endpoints", endpoints));
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "ETCDCTL_API=3",
+                etcdctl.toString(),
+                "--endpoints",
+                endpoints,
+                "--dial-timeout=50s",
+                "--command-timeout=50s"));
         command.addAll(List.of(words));
         ChildProcess.Finished finished = ChildProcess.run(command, folder, "", LIMIT);
         assertThat(finished.exitCode())

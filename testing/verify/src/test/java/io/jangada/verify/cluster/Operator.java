@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 
 /** Runs {@code jangada} commands against a cluster and observes the result. */
 final class Operator {
-    private static final Duration COMMAND_LIMIT = Duration.ofSeconds(30);
-    private static final Duration LOOK_LIMIT = Duration.ofSeconds(1);
+    private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
+    private static final Duration LOOK_LIMIT = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final RealCluster cluster;
@@ -51,7 +51,7 @@ final class Operator {
                         .filter(ServerNode::isRunning)
                         .map(ServerNode::endpoint)
                         .toList());
-        all.addAll(List.of("--endpoints", endpoints, "--timeout", "10000"));
+        all.addAll(List.of("--endpoints", endpoints, "--timeout", "60000"));
         return LocalCommand.run(all.toArray(String[]::new));
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -34,9 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
  * real processes, with a proxy on every link, and leave it healthy.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Timeout(value = 300, unit = TimeUnit.SECONDS)
 final class PartitionTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration LONG = Duration.ofSeconds(60);
     /** The limit for requests to a disconnected node, short because they get no answer. */
     private static final Duration SHORT = Duration.ofMillis(500);
 
@@ -83,7 +84,7 @@ final class PartitionTest {
         assertThat(answered)
                 .as("requests that reached the old leader when it was disconnected")
                 .noneMatch(AtomicBoolean::get);
-        assertThat(read(old, true, CALL))
+        assertThat(read(old, true, LONG))
                 .as("a serializable read still answers")
                 .isEqualTo("before");
 
@@ -93,6 +94,7 @@ final class PartitionTest {
     }
 
     @Test
+    @Tag("slow")
     void historiesThroughAPartitionAreLinearizable() {
         HistoryRecorder<Op, Answer> recorder = new HistoryRecorder<>(System::nanoTime);
         try (Workload load = Workload.start(channels, recorder, 8, SHORT)) {

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 final class PatientClients implements AutoCloseable {
     static final int KEYS_PER_ROUND = 8;
 
-    private static final Duration OPERATION_LIMIT = Duration.ofSeconds(10);
+    private static final Duration OPERATION_LIMIT = Duration.ofSeconds(60);
     private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
     private static final long PAUSE_NANOS = Boolean.getBoolean("jangada.long") ? 20_000_000 : 80_000_000;
     private static final long PAUSE_BEFORE_RETRY_NANOS = 10_000_000;

@@ -22,8 +22,8 @@ import java.util.Set;
 
 /** Checks a cluster after a {@link Workload}: the history is linearizable, and all nodes have the same state. */
 final class Verdict {
-    private static final Duration READ_LIMIT = Duration.ofSeconds(10);
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+    private static final Duration READ_LIMIT = Duration.ofSeconds(60);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
     private Verdict() {}
 
@@ -56,7 +56,7 @@ final class Verdict {
     /** Stops all nodes regularly and requires that their stores have the same content, with all versions. */
     static void stopAndCompare(RealCluster cluster) throws IOException {
         for (ServerNode node : cluster.nodes()) {
-            assertThat(node.interrupt(STOP_LIMIT))
+            assertThat(node.stop(STOP_LIMIT))
                     .as("exit code of %s; its log:%n%s", node.name(), node.log())
                     .isZero();
         }

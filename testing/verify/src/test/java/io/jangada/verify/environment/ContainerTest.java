@@ -72,7 +72,7 @@ final class ContainerTest {
                 """.formatted(host, ports.get(0), ports.get(1)));
         Map<String, String> environment = new HashMap<>(SERVICE);
         environment.put("LC_ALL", "C");
-        environment.put("JANGADA_JAVA_OPTS", "-Djava.io.tmpdir=" + folder.resolve("missing"));
+        environment.put("JANGADA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + folder.resolve("missing"));
         return ChildProcess.start(
                 StartScript.command("server", "--config", config.toString()),
                 folder,
@@ -85,7 +85,8 @@ final class ContainerTest {
         String program = String.join(" ", StartScript.command());
         Path script = Files.writeString(
                 folder.resolve("client.sh"),
-                "export LC_ALL=C\n'%s' %s --endpoints '%s:%d'\n".formatted(program, words, host, ports.get(0)));
+                "export LC_ALL=C\n'%s' %s --endpoints '%s:%d' --timeout 60000\n"
+                        .formatted(program, words, host, ports.get(0)));
         ChildProcess.Finished finished = ChildProcess.run(List.of("bash", script.toString()), folder, "", LIMIT);
         assertThat(finished.exitCode()).as(finished.output()).isZero();
         return finished.output();

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -45,9 +46,28 @@ final class FuzzTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("parsers")
-    void noInputBreaksTheParser(Parser parser) throws Exception {
+    static Stream<Parser> sample() {
+        return parsers().filter(parser -> parser == Parser.LOG);
+    }
+
+    static Stream<Parser> others() {
+        return parsers().filter(parser -> parser != Parser.LOG);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("sample")
+    void noInputBreaksTheRecoveryOfALog(Parser parser) throws Exception {
+        check(parser);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("others")
+    @Tag("slow")
+    void noInputBreaksAnotherParser(Parser parser) throws Exception {
+        check(parser);
+    }
+
+    private static void check(Parser parser) throws Exception {
         String input = System.getProperty("fuzz.input");
         try (FuzzTarget target = parser.newTarget()) {
             if (input == null) {

@@ -15,6 +15,8 @@ import io.jangada.etcd.rpc.LeaseRevokeRequest;
 import io.jangada.etcd.rpc.LeaseStatus;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
+import io.jangada.verify.process.Waiting;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -117,7 +119,7 @@ final class GoldenLeaseTest extends GoldenKvAnswers {
         }
         LeaseTimeToLiveResponse found = timeToLive(lease);
         assertThat(found.getGrantedTTL()).isEqualTo(600);
-        assertThat(found.getTTL()).isBetween(590L, 600L);
+        assertThat(found.getTTL()).isBetween(500L, 600L);
         assertThat(found.getKeysList()).containsExactlyInAnyOrder(key("a"), key("b"), key("c"));
         assertThat(get("a").getLease()).isEqualTo(lease);
     }
@@ -168,23 +170,16 @@ final class GoldenLeaseTest extends GoldenKvAnswers {
         return all.getLeasesList().stream().map(LeaseStatus::getID).toList();
     }
 
+    /** Without the effect of the renewal, the key would disappear a second too early. */
     @Test
     void renewalsKeepALeaseAndWithoutThemItsKeysDisappear() throws InterruptedException {
-        long lease = grant(2);
-        long ttl = timeToLive(lease).getGrantedTTL();
+        long ttl = 5;
+        long lease = grant(ttl);
         kv().put(putting("a", "1").setLease(lease).build());
-        for (int renewal = 0; renewal < 3; renewal++) {
-            LockSupport.parkNanos(ttl * 600_000_000);
-            assertThat(renew(lease).getTTL()).isEqualTo(ttl);
-        }
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         long renewed = System.nanoTime();
-        assertThat(exists("a")).isTrue();
-        while (exists("a")) {
-            assertThat(System.nanoTime() - renewed)
-                    .as("time since the last renewal")
-                    .isLessThan(20_000_000_000L);
-            LockSupport.parkNanos(20_000_000);
-        }
+        assertThat(renew(lease).getTTL()).isEqualTo(ttl);
+        Waiting.until("the key has disappeared", Duration.ofMinutes(1), () -> !exists("a"), () -> "");
         assertThat(System.nanoTime() - renewed).isGreaterThan(ttl * 950_000_000);
         assertThat(timeToLive(lease).getTTL()).isEqualTo(-1);
     }

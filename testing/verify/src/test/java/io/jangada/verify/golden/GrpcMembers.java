@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The members of a target, with their gRPC channels and their folder. */
 final class GrpcMembers implements AutoCloseable {
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(20);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(60);
 
     private final KvTarget target;
     private final Path folder;

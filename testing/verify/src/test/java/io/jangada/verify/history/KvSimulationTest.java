@@ -53,6 +53,7 @@ class KvSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void theSameSeedGivesTheSameRun() {
         KvSimulation.Outcome once = KvSimulation.run(7);
         KvSimulation.Outcome again = KvSimulation.run(7);

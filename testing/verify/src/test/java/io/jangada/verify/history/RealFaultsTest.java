@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * and every watcher must receive everything.
  */
 final class RealFaultsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final Duration CALL = Duration.ofSeconds(5);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration CALL = Duration.ofSeconds(60);
     private static final long MILLI = 1_000_000;
 
     private final Path folder;
@@ -41,14 +41,15 @@ final class RealFaultsTest {
     }
 
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
+    @Tag("slow")
     void watchesAndLeasesSurviveFaults() {
         run(1, Duration.ofSeconds(8));
     }
 
     @RepeatedTest(10)
     @Tag("long")
-    @Timeout(value = 180, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void watchesAndLeasesSurviveMoreFaults(RepetitionInfo repetition) {
         run(1 + repetition.getCurrentRepetition(), Duration.ofSeconds(30));
     }

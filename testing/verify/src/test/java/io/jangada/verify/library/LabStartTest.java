@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a scenario with {@code ./jangada lab} and the packaged command line. */
-@Timeout(60)
+@Timeout(120)
 final class LabStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
 

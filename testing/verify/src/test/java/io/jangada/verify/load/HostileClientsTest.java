@@ -37,11 +37,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link HostileClients} and an ordinary client, all from one address, against a server with 128 MiB of heap. */
+@Tag("slow")
 final class HostileClientsTest {
     private static final boolean LONG = Boolean.getBoolean("jangada.long");
     private static final Duration RUN = Duration.ofSeconds(Long.getLong("jangada.hostile.seconds", LONG ? 300 : 5));

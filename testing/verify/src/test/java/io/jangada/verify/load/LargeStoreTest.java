@@ -61,7 +61,7 @@ final class LargeStoreTest {
                         .isFalse();
             }
             ServerNode server = cluster.nodes().get(0);
-            assertThat(server.interrupt(LIMIT)).as(cluster.logs()).isZero();
+            assertThat(server.stop(LIMIT)).as(cluster.logs()).isZero();
             server.start();
             Duration restart = cluster.awaitServing(LIMIT);
             System.out.println("LargeStoreTest: restarted in " + restart.toMillis() + " ms");

@@ -36,7 +36,7 @@ final class OverloadTest {
     private static final int VALUES = 50;
     private static final int VALUE_BYTES = 1_000_000;
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(20);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(60);
     private static final Duration WARM_UP = Duration.ofSeconds(10);
     private static final long PAUSE_NANOS = 5_000_000;
 

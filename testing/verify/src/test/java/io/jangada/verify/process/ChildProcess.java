@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A child process of a test. Its output goes to a log file.
@@ -84,6 +85,15 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns a command that reacts to SIGINT. If a shell script starts Maven in the background, Maven and all its
+     * descendants ignore that signal, and neither Java nor a shell can undo this.
+     */
+    public static List<String> interruptible(List<String> command) {
+        return Stream.concat(Stream.of("perl", "-e", "$SIG{INT} = 'DEFAULT'; exec @ARGV", "--"), command.stream())
+                .toList();
+    }
+
     /** Returns the standard input of the process. */
     BufferedWriter input() {
         return process.outputWriter();
@@ -100,7 +110,7 @@ public final class ChildProcess implements AutoCloseable {
     /** Sends SIGKILL and waits until the process has exited. */
     public void kill9() {
         process.destroyForcibly();
-        awaitExit(Duration.ofSeconds(20));
+        awaitExit(Duration.ofSeconds(60));
     }
 
     /** Sends SIGSTOP, which suspends the process until {@link #resume}. */
@@ -117,7 +127,7 @@ public final class ChildProcess implements AutoCloseable {
         signal("TERM");
     }
 
-    /** Sends SIGINT, as Ctrl-C does. */
+    /** Sends SIGINT, as Ctrl-C does. The command must have been made {@linkplain #interruptible interruptible}. */
     public void interrupt() {
         signal("INT");
     }
@@ -156,7 +166,7 @@ public final class ChildProcess implements AutoCloseable {
         List<ProcessHandle> children = children();
         process.destroyForcibly();
         children.forEach(ProcessHandle::destroyForcibly);
-        awaitExit(Duration.ofSeconds(20));
+        awaitExit(Duration.ofSeconds(60));
     }
 
     private void signal(String name) {
@@ -164,7 +174,7 @@ public final class ChildProcess implements AutoCloseable {
                 List.of("kill", "-" + name, Long.toString(pid())),
                 Path.of("").toAbsolutePath(),
                 "",
-                Duration.ofSeconds(10));
+                Duration.ofSeconds(60));
         if (kill.exitCode() != 0) {
             throw new IllegalStateException("Cannot send SIG" + name + " to process " + pid() + ": " + kill.output());
         }

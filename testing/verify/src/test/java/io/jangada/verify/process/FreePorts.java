@@ -3,70 +3,46 @@ package io.jangada.verify.process;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds free ports on the loopback address. */
 public final class FreePorts {
+    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
+    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
+
     private FreePorts() {}
 
-    /** Returns this many different ports, which were free a moment ago. */
+    /** Returns this many different ports. */
     public static List<Integer> take(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            List<Integer> ports = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = reserve();
-                sockets.add(socket);
-                ports.add(socket.getLocalPort());
-            }
-            return ports;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            for (ServerSocket socket : sockets) {
-                close(socket);
-            }
-        }
+        return Stream.generate(() -> takeRange(1)).limit(count).toList();
     }
 
-    /** Returns whether all these ports are free. */
-    public static boolean areFree(List<Integer> ports) {
-        for (int port : ports) {
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                if (!socket.isBound()) {
-                    return false;
-                }
-            } catch (IOException e) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /**
-     * Opens a free port below those that the system gives to outgoing connections. Otherwise, one of them could take
-     * the port before its server starts.
-     */
-    private static ServerSocket reserve() throws IOException {
+    /** Returns the first of this many consecutive ports, below those that the system gives to outgoing connections. */
+    public static int takeRange(int count) {
         while (true) {
-            try {
-                int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-                return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-            } catch (BindException e) {
-                // Another program uses this port.
+            int first = ThreadLocalRandom.current().nextInt(10_000, 32_768 - count);
+            if (IntStream.range(first, first + count).allMatch(FreePorts::claim)) {
+                return first;
             }
+        }
+    }
+
+    private static synchronized boolean claim(int port) {
+        try {
+            CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            return true;
+        } catch (BindException e) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

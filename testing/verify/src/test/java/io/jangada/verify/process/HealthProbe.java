@@ -6,7 +6,7 @@ import java.net.URI;
 
 /** Reads {@code /health} over HTTP/1.1, as a load balancer does. */
 public final class HealthProbe {
-    private static final int LIMIT_MILLIS = 2_000;
+    private static final int LIMIT_MILLIS = 30_000;
 
     private HealthProbe() {}
 

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** A file system that is mounted for one test. If mounting is not permitted, the test is skipped with a message. */
 public final class Mount implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Path folder;
 

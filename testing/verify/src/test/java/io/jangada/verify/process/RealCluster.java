@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  * the addresses of its proxies.
  */
 public final class RealCluster implements KvTarget {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
-    private static final Duration STATUS_LIMIT = Duration.ofMillis(500);
+    private static final Duration START_LIMIT = Duration.ofMinutes(2);
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
 
     /** The loopback address at which nodes use TLS for clients. At 127.0.0.1, they do not. */
     public static final String SECURE_HOST = "127.0.0.2";

@@ -62,9 +62,9 @@ public final class ServerNode {
         running().resume();
     }
 
-    /** Sends SIGINT, as Ctrl-C does, and returns the exit code. */
-    public int interrupt(Duration limit) {
-        running().interrupt();
+    /** Sends SIGTERM and returns the exit code. */
+    public int stop(Duration limit) {
+        running().terminate();
         return running().awaitExit(limit);
     }
 

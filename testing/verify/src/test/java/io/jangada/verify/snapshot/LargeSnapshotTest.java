@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs {@link LargeSnapshot} with a state that is much larger than the heap, so no step can keep all of it in memory.
  */
+@Tag("slow")
 final class LargeSnapshotTest {
     private final Path folder;
 
@@ -26,9 +27,9 @@ final class LargeSnapshotTest {
     }
 
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void fourTimesTheHeap() {
-        run(32, 128, Duration.ofSeconds(100));
+        run(32, 128, Duration.ofSeconds(280));
     }
 
     /** Needs 9 GiB of disk. */

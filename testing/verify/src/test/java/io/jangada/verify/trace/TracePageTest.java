@@ -53,6 +53,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void theAddressSelectsTheMessages() throws Exception {
         List<Dom> seen = visit(
                 "#from=0&to=99",
@@ -101,6 +102,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void stepsToAnEventAndShowsTheServersAtThatMoment() throws Exception {
         List<TraceEvent> events = run.events();
         int crash = 0;
@@ -117,6 +119,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void keysAndWheelChangeTheViewAndTheAddress() throws Exception {
         List<Dom> seen = visit(
                 "#from=0&to=1 key('j'); key('j'); key('ArrowDown'); key('k')",
@@ -137,6 +140,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void noTextCanBreakThePage() throws Exception {
         String evil = "</script><script>throw 1</script><!-- <script> ]]> & \u2028 \u2029 \" \\ ' \uD83D <b>bold</b>";
         TraceRun hostile = new TraceRun(
@@ -166,6 +170,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunWithoutEventsHasAPage() throws Exception {
         Path page = folder.resolve("empty.html");
         TracePage.write(page, new TraceRun("Nothing", "virtual time", 1, 1, "passed", List.of(), 0));
@@ -173,6 +178,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void thePageShowsErrors() throws Exception {
         Path page = folder.resolve("broken.html");
         StringWriter html = new StringWriter();
@@ -183,6 +189,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void drawsLanesInTheColoursOfTheirTerms() throws Exception {
         BufferedImage whole = picture(page(), "#from=0&to=99&theme=light", folder.resolve("whole.png"));
         assertThat(whole.getWidth()).isEqualTo(1440);
@@ -194,6 +201,7 @@ class TracePageTest {
     }
 
     @Test
+    @Tag("slow")
     void theFirstViewIsDrawnInLightAndDark() throws Exception {
         savePictureForTheDocumentation();
         BufferedImage light = picture(page(), "#theme=light", folder.resolve("light.png"));

@@ -68,15 +68,20 @@ public final class DefectiveCopy extends ClassLoader {
         }
     }
 
-    private static List<Path> write(List<Edit> edits, Path folder) throws IOException {
+    /** Returns the changed texts by the paths of their files. */
+    static Map<String, String> edited(List<Edit> edits) throws IOException {
         Map<String, String> edited = new LinkedHashMap<>();
         for (Edit edit : edits) {
             String present = edited.get(edit.file());
             edited.put(
                     edit.file(), edit.applyTo(present == null ? Files.readString(ROOT.resolve(edit.file())) : present));
         }
+        return edited;
+    }
+
+    private static List<Path> write(List<Edit> edits, Path folder) throws IOException {
         List<Path> written = new ArrayList<>();
-        for (Map.Entry<String, String> each : edited.entrySet()) {
+        for (Map.Entry<String, String> each : edited(edits).entrySet()) {
             Path file = folder.resolve(each.getKey());
             Files.createDirectories(file.getParent());
             written.add(Files.writeString(file, each.getValue()));

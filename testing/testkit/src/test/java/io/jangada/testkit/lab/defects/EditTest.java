@@ -3,7 +3,11 @@ package io.jangada.testkit.lab.defects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that outdated changes are reported. */
@@ -40,5 +44,16 @@ class EditTest {
                 .hasMessageContaining("should read");
         assertThatThrownBy(() -> Edit.parse("x.edits", "@@ defect a/B.java\n+one\n"))
                 .hasMessageContaining("keeps or removes no line");
+    }
+
+    /** The tests that compile and run the changes are slow, so this one reports a change that no longer fits. */
+    @Test
+    void allChangesFitTheSources() throws IOException {
+        Path resources = Path.of("src/test/resources");
+        try (Stream<Path> files = Files.walk(resources)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".edits")))
+                    .isNotEmpty()
+                    .allSatisfy(file -> DefectiveCopy.edited(Edit.parse(file.toString(), Files.readString(file))));
+        }
     }
 }

@@ -18,8 +18,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs scenarios of the Raft labs in real time, and prints the figures that the course prints. */
+@Tag("slow")
+@Isolated("the course prescribes timeouts")
 class RaftLabRealTimeTest {
     private static final long SEED = 1;
 
