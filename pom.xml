@@ -76,15 +76,15 @@
     <!-- The house's size limit of a file in lines (config/checkstyle.xml): main code, then tests. -->
     <jangada.main.lines>500</jangada.main.lines>
     <jangada.test.lines>700</jangada.test.lines>
-    <!-- The profile `long` and CI run these tests too. `exhaustive` ones try every place where something can fail, others try random places. -->
-    <jangada.excluded.tags>long | exhaustive</jangada.excluded.tags>
+    <!-- The profile `ci` also runs the tests with the tag `slow`, and the profile `long` runs all tests. -->
+    <jangada.excluded.tags>slow | long</jangada.excluded.tags>
     <!-- True in the profile `long`: some tests then repeat their random runs more often. -->
     <jangada.long>false</jangada.long>
     <!-- The JVMs that run the test classes of a module side by side. -->
     <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
     <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options"</jangada.test.jit>
-    <!-- Type and null checks. They take longer than the compilation itself, so only the profile `long` checks tests too. -->
+    <!-- Type and null checks. They take longer than the compilation itself, so only the profiles `ci` and `long` check tests too. -->
     <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF</jangada.checks>
     <jangada.test.checks>-parameters</jangada.test.checks>
     <!-- What Spotless does: `check` fails the build, `apply` (profile `format`) repairs the sources. -->
@@ -429,7 +429,6 @@
               <version>${palantir-format.version}</version>
               <formatJavadoc>true</formatJavadoc>
             </palantirJavaFormat>
-            <removeUnusedImports/>
             <importOrder/>
             <trimTrailingWhitespace/>
             <endWithNewline/>
@@ -567,6 +566,26 @@
       <modules>
         <module>bench/others</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Tests that the option "-Dtest" names run even if they are slow. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <jangada.excluded.tags>long</jangada.excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds the slow tests, and the type and null checks of all tests: mvn -Pci verify -->
+      <id>ci</id>
+      <properties>
+        <jangada.excluded.tags>long</jangada.excluded.tags>
+        <jangada.test.checks>${jangada.checks}</jangada.test.checks>
+      </properties>
     </profile>
     <profile>
       <!-- Long simulations, soaks and repetitions: mvn -Plong verify -->
