@@ -1,7 +1,7 @@
 package io.jangada.storage;
 
 import io.jangada.core.model.Promised;
-import io.jangada.storage.file.DamagedLogException;
+import io.jangada.storage.file.Remedies;
 import java.io.IOException;
 import java.io.Serial;
 
@@ -20,10 +20,13 @@ public final class CorruptLogException extends IOException {
     private final String file;
     private final long offset;
 
-    CorruptLogException(DamagedLogException damage) {
-        super(damage.getMessage());
-        this.file = damage.file();
-        this.offset = damage.offset();
+    /** Creates an exception for a problem at this offset of a file in the folder. */
+    public CorruptLogException(String folder, String file, long offset, String problem) {
+        super("log file " + file + " in " + folder + " is damaged at offset " + offset + ": " + problem
+                + ". An interrupted write cannot cause this, so votes or acknowledged entries may be lost. Keep the"
+                + " folder, check the disk, " + Remedies.REPLACE_NODE);
+        this.file = file;
+        this.offset = offset;
     }
 
     /** Returns the name of the damaged file in the folder. */

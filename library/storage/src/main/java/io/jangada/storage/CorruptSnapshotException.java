@@ -1,6 +1,5 @@
 package io.jangada.storage;
 
-import io.jangada.storage.snapshot.DamagedSnapshotException;
 import java.io.IOException;
 import java.io.Serial;
 
@@ -16,9 +15,16 @@ public final class CorruptSnapshotException extends IOException {
 
     private final String file;
 
-    CorruptSnapshotException(DamagedSnapshotException damage) {
-        super(damage.getMessage());
-        this.file = damage.file();
+    /** Creates an exception for a problem at this offset of a file in the folder. */
+    public CorruptSnapshotException(String folder, String file, long offset, String problem) {
+        super("snapshot file " + file + " in " + folder + " is damaged at offset " + offset + ": " + problem);
+        this.file = file;
+    }
+
+    /** Creates an exception for the same damage, whose message continues with advice. */
+    public CorruptSnapshotException(CorruptSnapshotException cause, String advice) {
+        super(cause.getMessage() + ". " + advice, cause);
+        this.file = cause.file;
     }
 
     /** Returns the name of the damaged file in the folder. */

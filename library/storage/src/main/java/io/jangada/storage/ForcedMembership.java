@@ -15,7 +15,6 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.RealDisk;
 import io.jangada.storage.file.FileNames;
-import io.jangada.storage.file.RefusedFolderException;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.inspect.ReadOnlyDisk;
 import java.io.IOException;
@@ -175,17 +174,13 @@ public final class ForcedMembership {
 
     private static LogIdentity ownerOf(Disk disk) throws IOException {
         if (!disk.list().contains(FileNames.IDENTITY)) {
-            throw new StorageRefusedException(new RefusedFolderException(
+            throw new StorageRefusedException(
                     disk.location(),
                     "no file " + FileNames.IDENTITY,
                     "the folder of a node that has run",
-                    "Name the folder with which the node was started."));
+                    "Name the folder with which the node was started.");
         }
-        try {
-            return LogIdentity.of(FolderIdentity.load(disk).owner());
-        } catch (IOException e) {
-            throw ExportedExceptions.of(e);
-        }
+        return LogIdentity.of(FolderIdentity.load(disk).owner());
     }
 
     private static Survivor survivor(SegmentedLog log) throws IOException {

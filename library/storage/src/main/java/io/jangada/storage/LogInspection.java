@@ -6,9 +6,7 @@ import io.jangada.core.model.Salvage;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskLockedException;
 import io.jangada.storage.disk.RealDisk;
-import io.jangada.storage.file.DamagedLogException;
 import io.jangada.storage.file.FileNames;
-import io.jangada.storage.file.RefusedFolderException;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.SegmentHeader;
@@ -142,18 +140,15 @@ public final class LogInspection implements Closeable {
         try {
             lock = readOnly.lock(FileNames.LOCK);
         } catch (DiskLockedException e) {
-            throw new StorageRefusedException(new RefusedFolderException(
+            throw new StorageRefusedException(
                     disk.location(),
                     "a folder in use (" + e.getMessage() + ")",
                     "an unused folder",
-                    "Stop that process first."));
+                    "Stop that process first.");
         }
         try {
             return new LogInspection(readOnly, lock, FolderIdentity.load(readOnly));
-        } catch (IOException e) {
-            lock.close();
-            throw ExportedExceptions.of(e);
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
         }
@@ -167,21 +162,17 @@ public final class LogInspection implements Closeable {
                 return candidate;
             }
         }
-        throw new StorageRefusedException(new RefusedFolderException(
+        throw new StorageRefusedException(
                 folder.toString(),
                 "no file " + FileNames.IDENTITY + ", neither there nor in " + inside,
                 "the folder of a node that has run",
-                "Name the folder with which the node was started."));
+                "Name the folder with which the node was started.");
     }
 
     /** Returns the owner of the log in this folder. */
     public static LogIdentity ownerOf(Path logFolder) throws IOException {
-        try {
-            return LogIdentity.of(FolderIdentity.load(new ReadOnlyDisk(RealDisk.open(logFolder)))
-                    .owner());
-        } catch (IOException e) {
-            throw ExportedExceptions.of(e);
-        }
+        return LogIdentity.of(
+                FolderIdentity.load(new ReadOnlyDisk(RealDisk.open(logFolder))).owner());
     }
 
     public String location() {
@@ -294,7 +285,7 @@ public final class LogInspection implements Closeable {
             RecoveredLog recovered = new Recovery(disk, folder, allocator).run();
             recovered.segment().file().close();
             return new Verdict(recovered.state(), "");
-        } catch (DamagedLogException | RefusedFolderException e) {
+        } catch (CorruptLogException | StorageRefusedException e) {
             return new Verdict(null, String.valueOf(e.getMessage()));
         }
     }

@@ -80,16 +80,12 @@ public final class SegmentedLog implements Storage {
      * @throws IOException if the disk fails
      */
     public static SegmentedLog open(Disk disk, LogIdentity identity, LogOptions options) throws IOException {
+        Closeable lock = LogFolder.lock(disk);
         try {
-            Closeable lock = LogFolder.lock(disk);
-            try {
-                return open(disk, lock, identity, options);
-            } catch (IOException | RuntimeException | Error e) {
-                lock.close();
-                throw e;
-            }
-        } catch (IOException e) {
-            throw ExportedExceptions.of(e);
+            return open(disk, lock, identity, options);
+        } catch (IOException | RuntimeException | Error e) {
+            lock.close();
+            throw e;
         }
     }
 
@@ -188,11 +184,7 @@ public final class SegmentedLog implements Storage {
     @Override
     public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
         checkOpen();
-        try {
-            return reader.read(fromIndex, toIndex, maxBytes);
-        } catch (IOException e) {
-            throw ExportedExceptions.of(e);
-        }
+        return reader.read(fromIndex, toIndex, maxBytes);
     }
 
     private void checkOpen() throws IOException {

@@ -12,7 +12,6 @@ import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.log.SpaceMonitor;
 import io.jangada.storage.snapshot.ContentReader;
-import io.jangada.storage.snapshot.DamagedSnapshotException;
 import io.jangada.storage.snapshot.HeldParts;
 import io.jangada.storage.snapshot.IncomingSnapshot;
 import io.jangada.storage.snapshot.Manifest;
@@ -109,15 +108,11 @@ public final class SnapshotFiles implements SnapshotStore {
 
     static SnapshotFiles open(SegmentedLog log, SnapshotOptions options, SnapshotRecovery.Needed needed)
             throws IOException {
-        try {
-            Disk disk = log.diskForSnapshots();
-            SnapshotRecovery recovery =
-                    new SnapshotRecovery(disk, log.folder(), log.recovered().firstIndex() - 1, needed);
-            SnapshotCatalog catalog = recovery.run();
-            return new SnapshotFiles(log, options, recovery, catalog, new PartStore(disk, catalog));
-        } catch (IOException e) {
-            throw ExportedExceptions.of(e);
-        }
+        Disk disk = log.diskForSnapshots();
+        SnapshotRecovery recovery =
+                new SnapshotRecovery(disk, log.folder(), log.recovered().firstIndex() - 1, needed);
+        SnapshotCatalog catalog = recovery.run();
+        return new SnapshotFiles(log, options, recovery, catalog, new PartStore(disk, catalog));
     }
 
     /**
@@ -129,7 +124,7 @@ public final class SnapshotFiles implements SnapshotStore {
     public void requireReach() throws IOException {
         SnapshotRecovery.MissingSnapshot snapshot = missing;
         if (snapshot != null) {
-            throw ExportedExceptions.of(snapshot.refusal());
+            throw snapshot.refusal();
         }
     }
 
@@ -301,12 +296,12 @@ public final class SnapshotFiles implements SnapshotStore {
             catalog.sent(stored, offset + length == snapshot.sizeBytes());
             return piece;
         } catch (IOException e) {
-            if (e instanceof DamagedSnapshotException damage) {
+            if (e instanceof CorruptSnapshotException damage) {
                 parts.addDamaged(damage.file());
             }
             // The state machine still has this state or a later one, so the node can take a new snapshot.
             catalog.markDamaged(stored);
-            throw ExportedExceptions.of(e);
+            throw e;
         } finally {
             catalog.release(stored);
         }
@@ -328,10 +323,7 @@ public final class SnapshotFiles implements SnapshotStore {
                     incoming = present;
                 }
                 return stage(piece, present);
-            } catch (IOException e) {
-                abandonAfter(e);
-                throw ExportedExceptions.of(e);
-            } catch (RuntimeException | Error e) {
+            } catch (IOException | RuntimeException | Error e) {
                 abandonAfter(e);
                 throw e;
             }
@@ -408,7 +400,7 @@ public final class SnapshotFiles implements SnapshotStore {
                 throw new IOException("cannot open the snapshot of index " + snapshot.index()
                         + " as a stream: it consists of files. Use openFiles");
             }
-            return SnapshotStream.open(disk, stored, () -> catalog.release(stored), ExportedExceptions::of);
+            return SnapshotStream.open(disk, stored, () -> catalog.release(stored));
         } catch (IOException | RuntimeException e) {
             catalog.release(stored);
             throw e;
@@ -426,11 +418,8 @@ public final class SnapshotFiles implements SnapshotStore {
         }
         try {
             stored.verify(disk);
-            return new HeldParts(disk, manifest, () -> catalog.release(stored), ExportedExceptions::of);
-        } catch (IOException e) {
-            catalog.release(stored);
-            throw ExportedExceptions.of(e);
-        } catch (RuntimeException e) {
+            return new HeldParts(disk, manifest, () -> catalog.release(stored));
+        } catch (IOException | RuntimeException e) {
             catalog.release(stored);
             throw e;
         }

@@ -1,6 +1,5 @@
 package io.jangada.storage;
 
-import io.jangada.storage.file.RefusedFolderException;
 import java.io.IOException;
 import java.io.Serial;
 
@@ -15,7 +14,8 @@ public final class StorageRefusedException extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    StorageRefusedException(RefusedFolderException refusal) {
-        super(refusal.getMessage());
+    /** Creates an exception that says what the folder contains, what it should contain, and what to do. */
+    public StorageRefusedException(String folder, String found, String expected, String advice) {
+        super("log folder " + folder + " refused: found " + found + "; expected " + expected + ". " + advice);
     }
 }

@@ -2,12 +2,12 @@ package io.jangada.storage.format;
 
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
+import io.jangada.storage.CorruptLogException;
+import io.jangada.storage.StorageRefusedException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
-import io.jangada.storage.file.DamagedLogException;
 import io.jangada.storage.file.FileNames;
-import io.jangada.storage.file.RefusedFolderException;
 import io.jangada.storage.file.ZeroFillingReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,15 +78,15 @@ public record FolderIdentity(FolderOwner owner, long folderId, boolean needsRepa
     /**
      * Reads the identity file, which must exist. One intact copy is enough.
      *
-     * @throws DamagedLogException if both copies are damaged
-     * @throws RefusedFolderException if the file has another version
+     * @throws CorruptLogException if both copies are damaged
+     * @throws StorageRefusedException if the file has another version
      */
     public static FolderIdentity load(Disk disk) throws IOException {
         ByteBuffer bytes = read(disk);
         String defect = defectOf(bytes, 0);
         String copyDefect = defectOf(bytes, COPY_AT);
         if (!defect.isEmpty() && !copyDefect.isEmpty()) {
-            throw new DamagedLogException(
+            throw new CorruptLogException(
                     disk.location(), FileNames.IDENTITY, 0, defect + "; second copy: " + copyDefect);
         }
         int at = defect.isEmpty() ? 0 : COPY_AT;
@@ -96,9 +96,9 @@ public record FolderIdentity(FolderOwner owner, long folderId, boolean needsRepa
         return new FolderIdentity(owner, bytes.getLong(at + 28), needsRepair);
     }
 
-    private static void requireVersion(Disk disk, int version) throws RefusedFolderException {
+    private static void requireVersion(Disk disk, int version) throws StorageRefusedException {
         if (version != VERSION) {
-            throw new RefusedFolderException(
+            throw new StorageRefusedException(
                     disk.location(),
                     "log format version " + version,
                     "version " + VERSION,

@@ -2,11 +2,11 @@ package io.jangada.storage.log;
 
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.Promised;
+import io.jangada.storage.StorageRefusedException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.disk.DiskLockedException;
 import io.jangada.storage.file.FileNames;
-import io.jangada.storage.file.RefusedFolderException;
 import io.jangada.storage.file.Zeros;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.FolderOwner;
@@ -37,14 +37,15 @@ public final class LogFolder {
     /**
      * Locks the folder.
      *
-     * @throws RefusedFolderException if the folder contains other files, is read-only or is in use; nothing was changed
+     * @throws StorageRefusedException if the folder contains other files, is read-only or is in use; nothing was
+     *     changed
      */
     public static Closeable lock(Disk disk) throws IOException {
         requireNoOtherFiles(disk);
         try {
             return disk.lock(FileNames.LOCK);
         } catch (DiskLockedException e) {
-            RefusedFolderException refused = new RefusedFolderException(
+            StorageRefusedException refused = new StorageRefusedException(
                     disk.location(),
                     "a folder in use (" + e.getMessage() + ")",
                     "an unused folder",
@@ -52,7 +53,7 @@ public final class LogFolder {
             refused.initCause(e);
             throw refused;
         } catch (IOException e) {
-            RefusedFolderException refused = new RefusedFolderException(
+            StorageRefusedException refused = new StorageRefusedException(
                     disk.location(),
                     "a folder in which no file can be written (" + e.getMessage() + ")",
                     "a folder to which this process may write",
@@ -79,7 +80,7 @@ public final class LogFolder {
         }
         List<String> foreign = FileNames.foreignIn(names);
         if (!foreign.isEmpty()) {
-            throw new RefusedFolderException(
+            throw new StorageRefusedException(
                     disk.location(),
                     "files that do not belong to a log, such as '" + foreign.get(0) + "'",
                     "an empty folder or the folder of this node",
@@ -92,7 +93,7 @@ public final class LogFolder {
      * if one of its copies is damaged.
      *
      * @param folderIds supplies the random id of a new folder
-     * @throws RefusedFolderException if the folder belongs to another node or to another version
+     * @throws StorageRefusedException if the folder belongs to another node or to another version
      */
     public static FolderIdentity open(Disk disk, FolderOwner owner, LongSupplier folderIds, SegmentAllocator allocator)
             throws IOException {
@@ -102,7 +103,7 @@ public final class LogFolder {
         }
         FolderIdentity identity = FolderIdentity.load(disk);
         if (!identity.owner().equals(owner)) {
-            throw new RefusedFolderException(
+            throw new StorageRefusedException(
                     disk.location(),
                     "the log of " + identity.owner(),
                     "the log of " + owner,
@@ -147,8 +148,8 @@ public final class LogFolder {
         }
     }
 
-    private static RefusedFolderException identityLost(Disk disk, String found) {
-        return new RefusedFolderException(
+    private static StorageRefusedException identityLost(Disk disk, String found) {
+        return new StorageRefusedException(
                 disk.location(),
                 found + " but no file " + FileNames.IDENTITY,
                 "both or neither",

@@ -4,10 +4,10 @@ import io.jangada.api.spi.EntryCodec;
 import io.jangada.api.spi.EntryFormatException;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
+import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
-import io.jangada.storage.file.DamagedLogException;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.RecordBody;
@@ -76,7 +76,7 @@ public final class LogReader implements Closeable {
     /**
      * Reads entries as specified by {@link Storage#read}. All returned entries were in the log at the same time.
      *
-     * @throws DamagedLogException if a record is damaged
+     * @throws CorruptLogException if a record is damaged
      */
     public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
         Collected collected = new Collected(fromIndex, toIndex, maxBytes);
@@ -154,7 +154,7 @@ public final class LogReader implements Closeable {
         while (into.next <= location.lastIndex()) {
             ScannedRecord record = scanner.next();
             if (record == null) {
-                throw new DamagedLogException(
+                throw new CorruptLogException(
                         disk.location(),
                         FileNames.segment(file.segment()),
                         scanner.position(),
@@ -165,7 +165,7 @@ public final class LogReader implements Closeable {
                     return true;
                 }
             } catch (EntryFormatException e) {
-                throw new DamagedLogException(
+                throw new CorruptLogException(
                         disk.location(),
                         FileNames.segment(file.segment()),
                         record.position(),

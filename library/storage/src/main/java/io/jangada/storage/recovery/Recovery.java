@@ -1,9 +1,9 @@
 package io.jangada.storage.recovery;
 
 import io.jangada.core.model.LogState;
+import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
-import io.jangada.storage.file.DamagedLogException;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.Mark;
@@ -41,12 +41,12 @@ public final class Recovery {
     /**
      * Recovers the log.
      *
-     * @throws DamagedLogException if data is lost and no header shows what it was
+     * @throws CorruptLogException if data is lost and no header shows what it was
      */
     public RecoveredLog run() throws IOException {
         List<SegmentFile> all = SegmentFile.in(disk, folder);
         if (all.isEmpty()) {
-            throw new DamagedLogException(disk.location(), FileNames.segment(1), 0, "the file is missing");
+            throw new CorruptLogException(disk.location(), FileNames.segment(1), 0, "the file is missing");
         }
         List<SegmentFile> used = lastUnbrokenSequence(all);
         RecoveryScan scan = new RecoveryScan(disk, used).run();

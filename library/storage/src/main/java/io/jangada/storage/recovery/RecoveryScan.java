@@ -2,10 +2,10 @@ package io.jangada.storage.recovery;
 
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.Promised;
+import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
-import io.jangada.storage.file.DamagedLogException;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.Mark;
 import io.jangada.storage.format.RecordHeader;
@@ -78,8 +78,8 @@ final class RecoveryScan {
         return replay;
     }
 
-    /** Returns the recovered log. Throws a {@link DamagedLogException} if the records do not add up to one. */
-    LogState state() throws DamagedLogException {
+    /** Returns the recovered log. Throws a {@link CorruptLogException} if the records do not add up to one. */
+    LogState state() throws CorruptLogException {
         try {
             return replay.state(durability.proven());
         } catch (IllegalArgumentException e) {
@@ -168,7 +168,7 @@ final class RecoveryScan {
                 unreadable.add(segment.number());
                 endIsClean = false; // a disk cannot write a part of an unreadable block
             }
-        } catch (DamagedLogException e) {
+        } catch (CorruptLogException e) {
             throw e;
         } catch (IOException e) {
             if (next == null) {
@@ -183,7 +183,7 @@ final class RecoveryScan {
 
     private void requireLast(SegmentFile segment, long sequenceBefore) throws IOException {
         if (end.isMarked()) {
-            throw new DamagedLogException(
+            throw new CorruptLogException(
                     disk.location(),
                     FileNames.segment(segment.number() + 1),
                     0,
@@ -314,13 +314,13 @@ final class RecoveryScan {
     }
 
     /** Returns the exception for impossible values with a valid checksum. */
-    private DamagedLogException damaged(SegmentFile segment, long offset, IllegalArgumentException cause) {
-        DamagedLogException damage = damaged(segment, offset, String.valueOf(cause.getMessage()));
+    private CorruptLogException damaged(SegmentFile segment, long offset, IllegalArgumentException cause) {
+        CorruptLogException damage = damaged(segment, offset, String.valueOf(cause.getMessage()));
         damage.initCause(cause);
         return damage;
     }
 
-    private DamagedLogException damaged(SegmentFile segment, long offset, String problem) {
-        return new DamagedLogException(disk.location(), segment.name(), offset, problem);
+    private CorruptLogException damaged(SegmentFile segment, long offset, String problem) {
+        return new CorruptLogException(disk.location(), segment.name(), offset, problem);
     }
 }

@@ -3,22 +3,12 @@ package io.jangada.storage.snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A stream of content that is read and checked in chunks. Not thread-safe. */
 abstract class ChunkStream extends InputStream {
-    private final UnaryOperator<IOException> errors;
-    private ByteBuffer current = ByteBuffer.allocate(0);
 
-    /**
-     * Creates a stream.
-     *
-     * @param errors converts each exception of {@link #next} for the reader of the stream
-     */
-    ChunkStream(UnaryOperator<IOException> errors) {
-        this.errors = errors;
-    }
+    private ByteBuffer current = ByteBuffer.allocate(0);
 
     /** Returns the next chunk, which is not empty and valid until the next call, or null at the end. */
     abstract @Nullable ByteBuffer next() throws IOException;
@@ -44,12 +34,7 @@ abstract class ChunkStream extends InputStream {
     /** Loads the next chunk if necessary. Returns false at the end. */
     private boolean advance() throws IOException {
         if (!current.hasRemaining()) {
-            ByteBuffer following;
-            try {
-                following = next();
-            } catch (IOException e) {
-                throw errors.apply(e);
-            }
+            ByteBuffer following = next();
             if (following == null) {
                 return false;
             }

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The state files of a snapshot, for a state machine that restores its state from them. */
@@ -22,11 +21,10 @@ public final class HeldParts implements SnapshotStore.HeldFiles {
      * Creates the list of files.
      *
      * @param onClose called once by {@link #close}
-     * @param errors converts exceptions for the readers of the files
      */
-    public HeldParts(Disk disk, Manifest manifest, Runnable onClose, UnaryOperator<IOException> errors) {
+    public HeldParts(Disk disk, Manifest manifest, Runnable onClose) {
         this.files = manifest.parts().stream()
-                .map(part -> (StateFile) new PartFile(disk, part, errors))
+                .map(part -> (StateFile) new PartFile(disk, part))
                 .toList();
         this.onClose = onClose;
     }
@@ -44,7 +42,7 @@ public final class HeldParts implements SnapshotStore.HeldFiles {
         }
     }
 
-    private record PartFile(Disk disk, SnapshotPart part, UnaryOperator<IOException> errors) implements StateFile {
+    private record PartFile(Disk disk, SnapshotPart part) implements StateFile {
         @Override
         public String name() {
             return part.name();
@@ -57,7 +55,7 @@ public final class HeldParts implements SnapshotStore.HeldFiles {
 
         @Override
         public InputStream open() throws IOException {
-            return new PartStream(new PartReader(disk, part), part.chunks(), errors);
+            return new PartStream(new PartReader(disk, part), part.chunks());
         }
 
         @Override
@@ -72,8 +70,7 @@ public final class HeldParts implements SnapshotStore.HeldFiles {
         private final int chunks;
         private int next;
 
-        PartStream(PartReader reader, int chunks, UnaryOperator<IOException> errors) {
-            super(errors);
+        PartStream(PartReader reader, int chunks) {
             this.reader = reader;
             this.chunks = chunks;
         }

@@ -1,5 +1,6 @@
 package io.jangada.storage.snapshot;
 
+import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import java.io.Closeable;
@@ -32,7 +33,7 @@ final class PartReader implements Closeable {
         return window;
     }
 
-    private int read(long position) throws DamagedSnapshotException {
+    private int read(long position) throws CorruptSnapshotException {
         try {
             return SnapshotFormatException.read(file, window, position);
         } catch (SnapshotFormatException e) {
@@ -62,8 +63,8 @@ final class PartReader implements Closeable {
         }
     }
 
-    private DamagedSnapshotException damaged(int chunk, String problem) {
-        return new DamagedSnapshotException(location, part.fileName(), part.positionOf(chunk), problem);
+    private CorruptSnapshotException damaged(int chunk, String problem) {
+        return new CorruptSnapshotException(location, part.fileName(), part.positionOf(chunk), problem);
     }
 
     @Override

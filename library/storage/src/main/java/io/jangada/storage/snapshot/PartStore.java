@@ -2,6 +2,7 @@ package io.jangada.storage.snapshot;
 
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateFile;
+import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
@@ -164,7 +165,7 @@ public final class PartStore {
         try (PartReader reader = new PartReader(disk, part)) {
             reader.verify();
             return true;
-        } catch (DamagedSnapshotException e) {
+        } catch (CorruptSnapshotException e) {
             return false;
         }
     }

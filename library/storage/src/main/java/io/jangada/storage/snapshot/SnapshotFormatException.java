@@ -1,5 +1,6 @@
 package io.jangada.storage.snapshot;
 
+import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.disk.DiskFile;
 import java.io.IOException;
 import java.io.Serial;
@@ -7,7 +8,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Thrown if the content of a snapshot file is invalid. Callers that know the name of the file convert it to a
- * {@link DamagedSnapshotException}.
+ * {@link CorruptSnapshotException}.
  */
 public final class SnapshotFormatException extends IOException {
     @Serial
@@ -32,9 +33,9 @@ public final class SnapshotFormatException extends IOException {
         }
     }
 
-    DamagedSnapshotException in(String folder, String file) {
-        DamagedSnapshotException damaged =
-                new DamagedSnapshotException(folder, file, offset, String.valueOf(getMessage()));
+    CorruptSnapshotException in(String folder, String file) {
+        CorruptSnapshotException damaged =
+                new CorruptSnapshotException(folder, file, offset, String.valueOf(getMessage()));
         damaged.initCause(this);
         return damaged;
     }

@@ -1,5 +1,6 @@
 package io.jangada.storage.snapshot;
 
+import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import java.io.Closeable;
@@ -41,7 +42,7 @@ final class SnapshotReader implements Closeable {
         return window;
     }
 
-    private int read(long position) throws DamagedSnapshotException {
+    private int read(long position) throws CorruptSnapshotException {
         try {
             return SnapshotFormatException.read(file, window, position);
         } catch (SnapshotFormatException e) {
@@ -65,8 +66,8 @@ final class SnapshotReader implements Closeable {
         return bytes;
     }
 
-    DamagedSnapshotException damaged(long offset, String problem) {
-        return new DamagedSnapshotException(location, snapshot.name(), offset, problem);
+    CorruptSnapshotException damaged(long offset, String problem) {
+        return new CorruptSnapshotException(location, snapshot.name(), offset, problem);
     }
 
     @Override

@@ -1,11 +1,12 @@
 package io.jangada.storage.snapshot;
 
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.storage.CorruptSnapshotException;
+import io.jangada.storage.StorageRefusedException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
-import io.jangada.storage.file.DamagedLogException;
 import io.jangada.storage.file.FileNames;
-import io.jangada.storage.file.RefusedFolderException;
+import io.jangada.storage.file.Remedies;
 import io.jangada.storage.format.FolderIdentity;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class SnapshotRecovery {
     private final long logBase;
     private final Needed needed;
     /** The newest damaged snapshot. */
-    private @Nullable DamagedSnapshotException damage;
+    private @Nullable CorruptSnapshotException damage;
 
     private String damagedSnapshot = "";
 
@@ -107,7 +108,7 @@ public final class SnapshotRecovery {
                 }
                 verified = true;
                 catalog.add(snapshot);
-            } catch (DamagedSnapshotException e) {
+            } catch (CorruptSnapshotException e) {
                 damagedFiles.add(e.file());
                 if (damage == null) {
                     damage = e;
@@ -123,7 +124,7 @@ public final class SnapshotRecovery {
 
     private void findMissing(SnapshotCatalog catalog) throws IOException {
         long newest = catalog.newest().map(snapshot -> snapshot.meta().index()).orElse(0L);
-        DamagedSnapshotException damaged = damage;
+        CorruptSnapshotException damaged = damage;
         if (newest < logBase) {
             missing = damaged == null ? lost(newest) : damaged(damaged, newest);
             LOG.warn(
@@ -139,22 +140,23 @@ public final class SnapshotRecovery {
         }
     }
 
-    private MissingSnapshot damaged(DamagedSnapshotException damaged, long newest) throws IOException {
-        IOException refusal = damaged.withoutReplacement("The log starts after entry " + logBase + ", and "
-                + (newest == 0
-                        ? "there is no other snapshot."
-                        : "the newest other snapshot ends at entry " + newest + "."));
+    private MissingSnapshot damaged(CorruptSnapshotException damaged, long newest) throws IOException {
+        String other = newest == 0 ? "there is no other snapshot" : "the newest other snapshot ends at entry " + newest;
+        IOException refusal = new CorruptSnapshotException(
+                damaged,
+                "The log starts after entry " + logBase + ", and " + other + ". Keep the folder, check the disk, "
+                        + Remedies.REPLACE_NODE);
         return new MissingSnapshot(refusal, headerOf(damagedSnapshot));
     }
 
     private MissingSnapshot lost(long newest) {
         return new MissingSnapshot(
-                new RefusedFolderException(
+                new StorageRefusedException(
                         disk.location(),
                         "a log that starts after entry " + logBase + ", and "
                                 + (newest == 0 ? "no snapshot" : "no snapshot after that of entry " + newest),
                         "a snapshot of that entry or a later one",
-                        "A snapshot file is lost: " + DamagedLogException.REPLACE_NODE),
+                        "A snapshot file is lost: " + Remedies.REPLACE_NODE),
                 null);
     }
 

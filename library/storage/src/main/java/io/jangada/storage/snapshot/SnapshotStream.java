@@ -3,7 +3,6 @@ package io.jangada.storage.snapshot;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +17,7 @@ public final class SnapshotStream extends ChunkStream {
     private long next;
     private boolean closed;
 
-    private SnapshotStream(SnapshotReader reader, Runnable onClose, UnaryOperator<IOException> errors) {
-        super(errors);
+    private SnapshotStream(SnapshotReader reader, Runnable onClose) {
         this.reader = reader;
         this.onClose = onClose;
         StoredSnapshot snapshot = reader.snapshot();
@@ -30,12 +28,9 @@ public final class SnapshotStream extends ChunkStream {
      * Opens the file of this snapshot.
      *
      * @param onClose called once when the stream is closed
-     * @param errors converts exceptions for the reader of the stream
      */
-    public static SnapshotStream open(
-            Disk disk, StoredSnapshot snapshot, Runnable onClose, UnaryOperator<IOException> errors)
-            throws IOException {
-        return new SnapshotStream(new SnapshotReader(disk, snapshot), onClose, errors);
+    public static SnapshotStream open(Disk disk, StoredSnapshot snapshot, Runnable onClose) throws IOException {
+        return new SnapshotStream(new SnapshotReader(disk, snapshot), onClose);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.jangada.storage.snapshot;
 
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
@@ -10,7 +11,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ public record StoredSnapshot(
     /**
      * Reads header, trailer and manifest of a file, but not the state.
      *
-     * @throws DamagedSnapshotException if the file is damaged or was written in another folder
+     * @throws CorruptSnapshotException if the file is damaged or was written in another folder
      */
     public static StoredSnapshot load(Disk disk, FolderIdentity folder, String name) throws IOException {
         try (DiskFile file = disk.open(name)) {
@@ -76,13 +76,13 @@ public record StoredSnapshot(
     }
 
     private InputStream openContent(Disk disk) throws IOException {
-        return SnapshotStream.open(disk, this, () -> {}, UnaryOperator.identity());
+        return SnapshotStream.open(disk, this, () -> {});
     }
 
     /**
      * Reads the whole snapshot, including its state files.
      *
-     * @throws DamagedSnapshotException if any of them is damaged or missing
+     * @throws CorruptSnapshotException if any of them is damaged or missing
      */
     public void verify(Disk disk) throws IOException {
         if (manifest != null) {
@@ -97,7 +97,7 @@ public record StoredSnapshot(
         List<String> present = disk.list();
         for (SnapshotPart part : parts.parts()) {
             if (!present.contains(part.fileName())) {
-                throw new DamagedSnapshotException(
+                throw new CorruptSnapshotException(
                         disk.location(),
                         name,
                         0,
