@@ -47,10 +47,11 @@ final class Context {
     final FollowerLease followerLease;
     private HardState hardState;
     private boolean stopped;
-    private Step step;
 
-    /** The current time and the effects of the current step. */
-    private record Step(long nowNanos, Effects out) {}
+    /** The time and the effects of the current step. */
+    private long nowNanos;
+
+    private Effects out = new Effects();
 
     Context(RaftConfig config, Recovered recovered, long seed, long nowNanos, boolean witness) {
         this.config = config;
@@ -77,7 +78,7 @@ final class Context {
         long patienceNanos = 2 * config.timing().electionTimeoutMaxNanos();
         this.disk = new DiskMonitor(writes, new DiskSpace(config.freesSpace(), patienceNanos), patienceNanos, nowNanos);
         this.followerLease = new FollowerLease(config, nowNanos);
-        this.step = new Step(nowNanos, new Effects());
+        this.nowNanos = nowNanos;
         if (isOfWrongKind()) {
             throw new IllegalArgumentException(wrongKind());
         }
@@ -92,7 +93,8 @@ final class Context {
     }
 
     void beginStep(long now, Effects effects) {
-        step = new Step(now, effects);
+        nowNanos = now;
+        out = effects;
         disk.observe(now);
     }
 
@@ -106,11 +108,11 @@ final class Context {
     }
 
     long now() {
-        return step.nowNanos();
+        return nowNanos;
     }
 
     Effects out() {
-        return step.out();
+        return out;
     }
 
     // Messages
