@@ -3,7 +3,11 @@ package io.jangada.verify.architecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.jangada.verify.SourceTree;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Loads the class files that {@link HouseRules} checks: those of all modules on the class path, without tests and
@@ -20,6 +24,15 @@ final class HouseClasses {
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains(GENERATED))
                 .importPackages("io.jangada");
+    }
+
+    /** Returns the packages that a {@code module-info.java} exports to all modules. */
+    static Set<String> exportedPackages() {
+        Pattern export = Pattern.compile("exports ([\\w.]+);");
+        return SourceTree.files("module-info.java").stream()
+                .flatMap(file -> export.matcher(SourceTree.read(file)).results())
+                .map(match -> match.group(1))
+                .collect(Collectors.toSet());
     }
 
     static JavaClasses in(Path folder) {

@@ -14,9 +14,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The architecture rules that class files can show. {@link HouseRulesTest} applies them to the built modules, and
@@ -141,6 +144,16 @@ final class HouseRules {
             .haveNameMatching(".*(Manager|Util|Utils|Helper|Impl)(\\$.*)?")
             .because("such a name does not say what the class does");
 
+    static final ArchRule UNIQUE_NAMES = classes()
+            .that()
+            .resideInAPackage("io.jangada..")
+            .and()
+            .areTopLevelClasses()
+            .and()
+            .doNotHaveSimpleName("package-info")
+            .should(new HaveAUniqueName())
+            .because("a name in a page, a log line or a stack trace must lead to one class");
+
     static final ArchRule NO_STANDARD_STREAMS = noClasses()
             .that()
             .resideInAPackage("io.jangada..")
@@ -240,6 +253,35 @@ final class HouseRules {
                 }
             }
             return -1;
+        }
+    }
+
+    /** Two exported classes may share a name, because programs of users depend on both. */
+    private static final class HaveAUniqueName extends ArchCondition<JavaClass> {
+        private Map<String, List<JavaClass>> byName = Map.of();
+        private Set<String> exportedPackages = Set.of();
+
+        HaveAUniqueName() {
+            super("have a name of their own, unless all classes of that name are exported");
+        }
+
+        @Override
+        public void init(Collection<JavaClass> all) {
+            byName = all.stream().collect(Collectors.groupingBy(JavaClass::getSimpleName));
+            exportedPackages = HouseClasses.exportedPackages();
+        }
+
+        @Override
+        public void check(JavaClass item, ConditionEvents events) {
+            if (item.getModifiers().contains(JavaModifier.PUBLIC) && exportedPackages.contains(item.getPackageName())) {
+                return;
+            }
+            for (JavaClass other : byName.getOrDefault(item.getSimpleName(), List.of())) {
+                if (!other.equals(item)) {
+                    events.add(SimpleConditionEvent.violated(
+                            item, item.getName() + " has the name of " + other.getName()));
+                }
+            }
         }
     }
 

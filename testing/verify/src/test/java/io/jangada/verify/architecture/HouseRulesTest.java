@@ -31,6 +31,7 @@ final class HouseRulesTest {
                 Named.of("no package cycles", HouseRules.NO_PACKAGE_CYCLES),
                 Named.of("few fields", HouseRules.FEW_FIELDS),
                 Named.of("no meaningless class names", HouseRules.NO_EMPTY_NAMES),
+                Named.of("unique class names", HouseRules.UNIQUE_NAMES),
                 Named.of("no standard streams", HouseRules.NO_STANDARD_STREAMS),
                 Named.of("no sleep", HouseRules.NO_SLEEP),
                 Named.of("no other logging", HouseRules.NO_OTHER_LOGGING),

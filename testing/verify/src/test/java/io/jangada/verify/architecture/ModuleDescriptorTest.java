@@ -98,6 +98,7 @@ final class ModuleDescriptorTest {
     void onlyWhatUsersNeedIsExported() {
         EXPORTS.forEach((name, exports) ->
                 assertThat(exports(name)).as("exports of %s", name).isEqualTo(exports));
+        assertThat(exports("io.jangada.node")).containsExactly("io.jangada.node");
     }
 
     @Test

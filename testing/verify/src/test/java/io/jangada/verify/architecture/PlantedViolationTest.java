@@ -239,6 +239,29 @@ final class PlantedViolationTest {
     }
 
     @Test
+    void onlyExportedClassesMayShareAName() {
+        String open = "public class Twin {}";
+        assertCaught(
+                HouseRules.UNIQUE_NAMES,
+                Map.of("io.jangada.node.Twin", open, "io.jangada.node.loop.Twin", open),
+                "io.jangada.node.loop.Twin has the name of io.jangada.node.Twin");
+        assertCaught(
+                HouseRules.UNIQUE_NAMES,
+                Map.of("io.jangada.node.Twin", open, "io.jangada.api.Twin", "class Twin {}"),
+                "io.jangada.api.Twin has the name of io.jangada.node.Twin");
+        JavaClasses allowed = PlantedClasses.compile(
+                folder.resolve("allowed"),
+                Map.of(
+                        "io.jangada.node.Twin",
+                        open,
+                        "io.jangada.api.Twin",
+                        open,
+                        "io.jangada.node.loop.Outer",
+                        "class Outer { class Twin {} }"));
+        assertThat(violations(HouseRules.UNIQUE_NAMES, allowed)).isEmpty();
+    }
+
+    @Test
     void writingToTheTerminalIsReportedOutsideTheCommandLine() {
         String body = " { void say() { System.out.println(1); } }";
         assertCaught(HouseRules.NO_STANDARD_STREAMS, Map.of("io.jangada.node.Loud", "class Loud" + body), "System.out");
