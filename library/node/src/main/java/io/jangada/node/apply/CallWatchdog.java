@@ -84,7 +84,7 @@ public final class CallWatchdog {
             }
         });
         appendListeners.expire(nowNanos);
-        callbacks.addThreadIfStuck();
+        callbacks.addThreadsIfStuck();
         observe(current, nowNanos);
         nextNanos = nowNanos + (current.isEmpty() ? IDLE_INTERVAL_NANOS : BUSY_INTERVAL_NANOS);
         return nextNanos;

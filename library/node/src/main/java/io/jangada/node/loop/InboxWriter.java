@@ -2,6 +2,7 @@ package io.jangada.node.loop;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
+import io.jangada.api.error.OverloadedException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.LogPosition;
 import io.jangada.node.apply.Applier;
@@ -162,8 +163,10 @@ public final class InboxWriter<R> {
 
     public void restore(RestoreRequest restore) {
         restore.future.attach(callbacks, applier.calls());
-        inbox.restores().submit(restore);
-        inbox.wake();
+        if (!inbox.offer(restore)) {
+            restore.future.completeExceptionally(
+                    new OverloadedException("Cannot restore the backup: another restore is running. Wait for its end"));
+        }
         lifecycle.requestQueued();
     }
 

@@ -42,7 +42,7 @@ final class RestoreDriver {
 
     /** Advances the restore, if there is one. */
     void run(long nowNanos) {
-        RestoreRequest request = inbox.restores().current();
+        RestoreRequest request = inbox.restore();
         if (request == null) {
             return;
         }
@@ -56,7 +56,7 @@ final class RestoreDriver {
 
     /** Returns the time of the next call of {@link #run}. */
     long deadlineNanos(long nowNanos) {
-        RestoreRequest request = inbox.restores().current();
+        RestoreRequest request = inbox.restore();
         return request == null ? Long.MAX_VALUE : Math.min(nowNanos + POLL_NANOS, request.deadlineNanos);
     }
 
@@ -64,9 +64,9 @@ final class RestoreDriver {
     void fail(Supplier<RaftException> withoutEffect) {
         RestoreSteps stopped = open;
         open = null;
-        RestoreRequest request = inbox.restores().current();
+        RestoreRequest request = inbox.restore();
         if (request != null) {
-            inbox.restores().remove(request);
+            inbox.restoreEnded(request);
             request.future.fail(
                     stopped != null && stopped.mayTakeEffect()
                             ? RestoreSteps.unknown("this node has stopped")

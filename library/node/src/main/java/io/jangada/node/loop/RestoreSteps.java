@@ -261,7 +261,7 @@ final class RestoreSteps {
         if (leads()) {
             loop.step(new Event.Reserve(false));
         }
-        inbox.restores().remove(request);
+        inbox.restoreEnded(request);
     }
 
     private static SnapshotFailedException failed(String why, @Nullable Throwable cause) {

@@ -113,7 +113,7 @@ final class Shutdown<R> {
         boolean ended = runner.awaitEnd(Math.min(GRACE_NANOS, leftNanos()));
         while (!ended && untilNanos - System.nanoTime() > 0) {
             applier.failBlockedRequests();
-            callbacks.addThreadIfStuck();
+            callbacks.addThreadsIfStuck();
             ended = runner.awaitEnd(STEP_NANOS);
         }
         return ended;
@@ -139,7 +139,7 @@ final class Shutdown<R> {
     void awaitCallbacks() {
         boolean interrupted = false;
         while (!callbacks.isIdle() && untilNanos - System.nanoTime() > 0) {
-            callbacks.addThreadIfStuck();
+            callbacks.addThreadsIfStuck();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             // With the interrupt status set, the thread would not sleep.
             interrupted |= Thread.interrupted();

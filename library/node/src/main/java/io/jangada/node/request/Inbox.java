@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
@@ -71,7 +72,7 @@ public final class Inbox<R> {
     private final AtomicInteger batched = new AtomicInteger();
 
     private final CommandBatching batching = new CommandBatching();
-    private final RestoreSlot restores = new RestoreSlot();
+    private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
     private volatile Runnable signal = () -> {};
 
@@ -111,10 +112,6 @@ public final class Inbox<R> {
             signal.run();
         }
         return true;
-    }
-
-    public RestoreSlot restores() {
-        return restores;
     }
 
     public CommandBatching batching() {
@@ -169,6 +166,22 @@ public final class Inbox<R> {
     /** Returns false if the queue is full. */
     public boolean offer(GroupOperation operation) {
         return offer(operations, operation);
+    }
+
+    /** Returns false if another restore is open. */
+    public boolean offer(RestoreRequest request) {
+        boolean accepted = restore.compareAndSet(null, request);
+        signal.run();
+        return accepted;
+    }
+
+    /** Returns the open restore, which stays here until {@link #restoreEnded}. */
+    public @Nullable RestoreRequest restore() {
+        return restore.get();
+    }
+
+    public void restoreEnded(RestoreRequest request) {
+        restore.compareAndSet(request, null);
     }
 
     /** Makes the loop run a turn. */

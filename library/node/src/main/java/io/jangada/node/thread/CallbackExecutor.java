@@ -6,9 +6,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -19,34 +16,28 @@ import org.slf4j.LoggerFactory;
  * Runs user code that may block on threads of its own, so that it cannot block the workers of the node: listeners, and
  * the callbacks of futures that fail.
  *
- * <p>There is one thread, which ends after 2 s without work. {@link #addThreadIfStuck} adds more while tasks block.
- * Before {@link #start}, as in a simulation, each task runs at once on the calling thread.
+ * <p>Before {@link #start}, as in a simulation, each task runs at once on the calling thread.
  */
 public final class CallbackExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
     private static final int MAX_THREADS = 64;
-    private static final long IDLE_SECONDS = 2;
 
     private volatile @Nullable Executor executor;
     /** The executor if it belongs to this node alone. */
-    private volatile @Nullable ThreadPoolExecutor threads;
+    private volatile @Nullable GrowingExecutor own;
 
     private final AtomicInteger unfinished = new AtomicInteger();
     private final Map<Thread, UserCalls.Call> running = new ConcurrentHashMap<>();
     private final AtomicLong callNumber = new AtomicLong();
-    private long previouslyCompleted = -1;
 
     /** Starts using threads with this name. */
     public void start(String name) {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        threads = pool;
-        executor = pool;
+        own = new GrowingExecutor(1, MAX_THREADS, task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+        executor = own;
     }
 
     /** Starts using an executor that several nodes share, and that adds threads while tasks block. */
@@ -91,33 +82,20 @@ public final class CallbackExecutor implements Executor {
         return unfinished.get() == 0;
     }
 
-    /**
-     * Prepares for the time after the node is closed: threads end as soon as they have no work, and tasks do not wait
-     * for others that block, because nothing calls {@link #addThreadIfStuck} then.
-     */
-    public synchronized void nodeClosed() {
-        ThreadPoolExecutor pool = threads;
-        if (pool != null) {
-            pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
-            pool.setMaximumPoolSize(MAX_THREADS);
-            pool.setCorePoolSize(MAX_THREADS);
+    /** Closes the threads that belong to this node alone. See {@link GrowingExecutor#close}. */
+    public void nodeClosed() {
+        GrowingExecutor threads = own;
+        if (threads != null) {
+            threads.close();
         }
     }
 
-    /** Adds a thread if tasks are queued and none has completed since the previous call. */
-    public synchronized void addThreadIfStuck() {
-        ThreadPoolExecutor pool = threads;
-        if (pool == null || pool.getQueue().isEmpty()) {
-            previouslyCompleted = -1;
-            return;
+    /** Adapts the threads that belong to this node alone. See {@link GrowingExecutor#adapt}. */
+    public void addThreadsIfStuck() {
+        GrowingExecutor threads = own;
+        if (threads != null) {
+            threads.adapt();
         }
-        long completed = pool.getCompletedTaskCount();
-        if (completed == previouslyCompleted && pool.getCorePoolSize() < MAX_THREADS) {
-            int more = pool.getCorePoolSize() + 1;
-            pool.setMaximumPoolSize(more);
-            pool.setCorePoolSize(more);
-        }
-        previouslyCompleted = completed;
     }
 
     /** Creates an executor on the same threads that runs its tasks in order, one at a time. */

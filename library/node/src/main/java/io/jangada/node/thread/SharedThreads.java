@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,8 @@ public final class SharedThreads {
         USER
     }
 
+    private static final int MAX_USER_THREADS = 1_024;
+    private static final long CHECK_MILLIS = 100;
     private static final ThreadLocal<@Nullable SharedThreads> OWNER = new ThreadLocal<>();
 
     private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
@@ -37,7 +40,8 @@ public final class SharedThreads {
     private SharedThreads(String name, int userThreads) {
         timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name + "-timer"));
         timer.setRemoveOnCancelPolicy(true);
-        userCode = new GrowingExecutor(userThreads, named(name + "-user")).watchedBy(timer);
+        userCode = new GrowingExecutor(userThreads, MAX_USER_THREADS, named(name + "-user"));
+        timer.scheduleWithFixedDelay(userCode::adapt, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Starts a pool whose threads have names that begin with this one. */

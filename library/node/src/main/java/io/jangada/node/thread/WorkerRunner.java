@@ -2,7 +2,15 @@ package io.jangada.node.thread;
 
 import org.jspecify.annotations.Nullable;
 
-/** Calls one worker each time it has work or its deadline is reached. */
+/**
+ * Calls one worker each time it has work or its deadline is reached. Each kind of thread needs its own way to wake:
+ *
+ * <ul>
+ *   <li>{@link WorkerThread} owns its thread, and wakes it without a lock or a task.
+ *   <li>{@link ExecutorRunner} shares the thread of the network, and lets it serve the sockets between two steps.
+ *   <li>{@link PooledRunner} runs on any thread of a pool, and uses a lock so that its steps do not overlap.
+ * </ul>
+ */
 public interface WorkerRunner {
 
     void start();
