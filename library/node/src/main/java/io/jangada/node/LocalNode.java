@@ -154,7 +154,6 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-
         ports.transport().register(config.group(), new InboxReceiver(node.inbox));
         return node;
     }
