@@ -13,6 +13,10 @@ module io.jangada.transport {
     requires org.slf4j;
 
     exports io.jangada.transport;
+    exports io.jangada.transport.address to
+            io.jangada,
+            io.jangada.remote,
+            io.jangada.server;
     exports io.jangada.transport.tls to
             io.jangada.remote,
             io.jangada.server;

@@ -9,6 +9,7 @@ import io.jangada.transport.AddressReader;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TcpTransport;
 import io.jangada.transport.TransportConfig;
+import io.jangada.transport.address.HostAndPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -106,19 +107,12 @@ final class PeerSettings {
     }
 
     static InetSocketAddress parse(String address) {
-        int colon = address.lastIndexOf(':');
-        String port = address.substring(colon + 1);
-        // Rejects slashes because users often write a URL.
-        if (colon < 1
-                || !address.matches("[\\x21-\\x7e&&[^/]]+")
-                || !port.matches("[0-9]{1,5}")
-                || Integer.parseInt(port) > 65_535) {
+        HostAndPort parts = HostAndPort.split(address);
+        // Rejects slashes because users often write a URL. Accepts an IPv6 address without brackets.
+        if (parts == null || !parts.isPrintable() || address.contains("/")) {
             throw new IllegalArgumentException(
                     "\"" + address + "\" is not an address. Write host:port, as in 10.0.0.1:7000");
         }
-        String host = address.substring(0, colon);
-        boolean bracketed = host.startsWith("[") && host.endsWith("]");
-        return InetSocketAddress.createUnresolved(
-                bracketed ? host.substring(1, host.length() - 1) : host, Integer.parseInt(port));
+        return parts.unresolved();
     }
 }

@@ -2,7 +2,7 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.transport.AddressReader;
+import io.jangada.transport.address.HostAndPort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -15,19 +15,24 @@ final class RemoteArguments {
 
     /** Returns the unresolved address in a text. */
     static InetSocketAddress address(String text) {
-        InetSocketAddress address = AddressReader.HOST_AND_PORT.read(requireNonNull(text, "address"));
-        if (address == null) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" is not an address. Write host:port, as in 10.0.0.1:7100");
+        InetSocketAddress address = listenAddress(text);
+        if (address.getPort() == 0) {
+            throw notAnAddress(text);
         }
         return address;
     }
 
     /** Returns the unresolved address in a text, which can have port 0. */
     static InetSocketAddress listenAddress(String text) {
-        InetSocketAddress host =
-                requireNonNull(text, "address").endsWith(":0") ? AddressReader.HOST_AND_PORT.read(text + "1") : null;
-        return host == null ? address(text) : InetSocketAddress.createUnresolved(host.getHostString(), 0);
+        InetSocketAddress address = HostAndPort.parse(requireNonNull(text, "address"));
+        if (address == null) {
+            throw notAnAddress(text);
+        }
+        return address;
+    }
+
+    private static IllegalArgumentException notAnAddress(String text) {
+        return new IllegalArgumentException("\"" + text + "\" is not an address. Write host:port, as in 10.0.0.1:7100");
     }
 
     static String group(String name) {

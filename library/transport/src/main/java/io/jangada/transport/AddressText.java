@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.address.HostAndPort;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -7,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts addresses to and from the form "host:port", with IPv6 addresses in brackets. */
 final class AddressText {
-    private static final int MAX_PORT = 65_535;
-
     private AddressText() {}
 
     static String of(InetSocketAddress address) {
@@ -21,37 +20,10 @@ final class AddressText {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 
-    /** Returns null if the text is not valid. It may come from an untrusted source. */
+    /** Returns null if the text is not valid or has port 0. It may come from an untrusted source. */
     static @Nullable InetSocketAddress parse(String text) {
-        int colon = text.lastIndexOf(':');
-        if (colon < 1) {
-            return null;
-        }
-        String host = text.substring(0, colon);
-        if (host.startsWith("[") && host.endsWith("]")) {
-            host = host.substring(1, host.length() - 1);
-        } else if (host.indexOf(':') >= 0) {
-            return null;
-        }
-        int port = port(text.substring(colon + 1));
-        boolean printable = host.chars().allMatch(character -> character > ' ' && character < 0x7f);
-        return host.isEmpty() || port == 0 || !printable ? null : InetSocketAddress.createUnresolved(host, port);
-    }
-
-    /** Returns a port from 1 to 65,535, or 0 if the text is not valid. */
-    private static int port(String digits) {
-        if (digits.isEmpty() || digits.length() > 5) {
-            return 0;
-        }
-        int port = 0;
-        for (int i = 0; i < digits.length(); i++) {
-            int digit = digits.charAt(i) - '0';
-            if (digit < 0 || digit > 9) {
-                return 0;
-            }
-            port = port * 10 + digit;
-        }
-        return port <= MAX_PORT ? port : 0;
+        InetSocketAddress address = HostAndPort.parse(text);
+        return address == null || address.getPort() == 0 ? null : address;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.jangada.server.config;
 
 import io.jangada.api.internal.SafeText;
+import io.jangada.transport.address.HostAndPort;
 import java.util.Objects;
 
 /**
@@ -33,23 +34,11 @@ public record HttpUrl(boolean secure, String host, int port) {
         if (rest.endsWith("/")) {
             rest = rest.substring(0, rest.length() - 1);
         }
-        int colon = rest.lastIndexOf(':');
-        if (colon <= 0 || rest.indexOf('/') >= 0) {
+        HostAndPort parts = HostAndPort.split(rest);
+        if (parts == null || !parts.hasValidBrackets() || rest.contains("/")) {
             throw wrong(text);
         }
-        String host = rest.substring(0, colon);
-        if (host.startsWith("[") != host.endsWith("]") || (!host.startsWith("[") && host.indexOf(':') >= 0)) {
-            throw wrong(text);
-        }
-        try {
-            int port = Integer.parseInt(rest.substring(colon + 1));
-            if (port < 0 || port > 65_535) {
-                throw wrong(text);
-            }
-            return new HttpUrl(secure, host, port);
-        } catch (NumberFormatException e) {
-            throw wrong(text);
-        }
+        return new HttpUrl(secure, parts.host(), parts.port());
     }
 
     /**
@@ -79,7 +68,7 @@ public record HttpUrl(boolean secure, String host, int port) {
 
     /** Returns the host without the brackets of an IPv6 address. */
     public String bareHost() {
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        return new HostAndPort(host, port).bareHost();
     }
 
     /** Returns whether only programs on the same machine can use the address. */

@@ -1,0 +1,5 @@
+/** The parser of {@code host:port}, for the addresses of peers, remote clients and the server's URLs. */
+@NullMarked
+package io.jangada.transport.address;
+
+import org.jspecify.annotations.NullMarked;
