@@ -3,16 +3,17 @@ package io.jangada.cli;
 import com.google.protobuf.ByteString;
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.ClusterClient;
+import io.jangada.cli.load.ClosedLoop;
+import io.jangada.cli.load.Latencies;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,7 +26,6 @@ import picocli.CommandLine.Option;
                         + " before its next put.")
 final class BenchPutCommand extends ClientCommand {
     private static final int MAX_CLIENTS = 1_000;
-    private static final long MAX_NANOS = 60_000_000_000L;
 
     @Option(
             names = "--count",
@@ -64,62 +64,36 @@ final class BenchPutCommand extends ClientCommand {
         if (clients > MAX_CLIENTS) {
             throw new ConfigException("Cannot use --clients " + clients + ": it must be at most " + MAX_CLIENTS + ".");
         }
-        ExecutorService threads = Executors.newFixedThreadPool(clients);
+        List<Client> all = new ArrayList<>();
         try {
-            List<ClusterClient> connections = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
-                connections.add(clusterClient());
+                all.add(new Client(clusterClient(), Executors.newSingleThreadExecutor(), "bench/" + i + "/"));
             }
-            run(threads, connections, warmUp);
-            long start = System.nanoTime();
-            Histogram latencies = run(threads, connections, count);
-            print(latencies, (System.nanoTime() - start) / 1e9);
+            ByteString value = ByteString.copyFrom(new byte[valueSize]);
+            ClosedLoop.Target puts = (client, number) -> all.get(client).put(number, value);
+            ClosedLoop.counted(puts, clients, warmUp).await();
+            print(ClosedLoop.counted(puts, clients, count).await());
+        } catch (IllegalStateException e) {
+            throw e.getCause() instanceof ClientException failed ? failed : e;
         } finally {
-            threads.shutdownNow();
+            all.forEach(client -> client.thread().shutdownNow());
         }
         return ExitCode.OK;
     }
 
-    /** Distributes the puts among the clients and returns the latencies of all. */
-    private Histogram run(ExecutorService threads, List<ClusterClient> connections, int puts)
-            throws InterruptedException {
-        List<Future<Histogram>> running = new ArrayList<>();
-        for (int i = 0; i < connections.size(); i++) {
-            ClusterClient connection = connections.get(i);
-            int share = puts / connections.size() + (i < puts % connections.size() ? 1 : 0);
-            String prefix = "bench/" + i + "/";
-            running.add(threads.submit(() -> puts(connection, prefix, share)));
-        }
-        Histogram all = new Histogram(MAX_NANOS, 3);
-        for (Future<Histogram> one : running) {
-            try {
-                all.add(one.get());
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof ClientException failed) {
-                    throw failed;
-                }
-                throw new IllegalStateException("a client of the benchmark failed", e.getCause());
-            }
-        }
-        return all;
-    }
-
-    private Histogram puts(ClusterClient connection, String prefix, int puts) {
-        Histogram latencies = new Histogram(MAX_NANOS, 3);
-        ByteString value = ByteString.copyFrom(new byte[valueSize]);
-        for (int i = 0; i < puts; i++) {
+    /** A connection, and the thread that waits for its answers. */
+    private record Client(ClusterClient connection, ExecutorService thread, String prefix) {
+        CompletableFuture<?> put(long number, ByteString value) {
             PutRequest request = PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(prefix + i))
+                    .setKey(ByteString.copyFromUtf8(prefix + number))
                     .setValue(value)
                     .build();
-            long start = System.nanoTime();
-            connection.put(request);
-            latencies.recordValue(Math.min(MAX_NANOS, System.nanoTime() - start));
+            return CompletableFuture.runAsync(() -> connection.put(request), thread);
         }
-        return latencies;
     }
 
-    private void print(Histogram latencies, double seconds) {
+    private void print(Latencies.Summary result) {
+        Histogram latencies = result.nanos();
         out().printf(
                         Locale.ROOT,
                         "%d puts of %d bytes by %d client%s in %.2f s: %.0f puts/s%n",
@@ -127,8 +101,8 @@ final class BenchPutCommand extends ClientCommand {
                         valueSize,
                         clients,
                         clients == 1 ? "" : "s",
-                        seconds,
-                        latencies.getTotalCount() / seconds);
+                        result.seconds(),
+                        result.perSecond());
         out().printf(
                         Locale.ROOT,
                         "latency: p50 %s, p90 %s, p99 %s, p99.9 %s, max %s%n",

@@ -48,7 +48,7 @@ final class CountingMachine implements StateMachine<Boolean> {
             DataOutputStream data = new DataOutputStream(out);
             data.writeLong(commands.count());
             data.writeLong(commands.checksum());
-            byte[] padding = Latencies.command(paddingMebibytes == 0 ? 0 : 1 << 20);
+            byte[] padding = Load.randomBytes(paddingMebibytes == 0 ? 0 : 1 << 20);
             for (int mebibyte = 0; mebibyte < paddingMebibytes; mebibyte++) {
                 data.write(padding);
             }

@@ -28,7 +28,7 @@ final class EtcdClient implements AutoCloseable {
     private static final int PUTS_IN_A_TRANSACTION = 100;
 
     /** The source of all values. Equal values would favor a server that compresses its files. */
-    private static final ByteString NOISE = ByteString.copyFrom(Latencies.command(4 << 20));
+    private static final ByteString NOISE = ByteString.copyFrom(Load.randomBytes(4 << 20));
 
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Integer> ports;

@@ -1,6 +1,8 @@
 package io.jangada.bench.group;
 
 import io.jangada.api.error.OverloadedException;
+import io.jangada.cli.load.Latencies;
+import io.jangada.cli.load.OpenLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -32,7 +34,7 @@ final class Flood {
     }
 
     private Outcome offer(Function<byte[], CompletableFuture<?>> target, Load load) {
-        byte[] command = Latencies.command(load.bytes());
+        byte[] command = Load.randomBytes(load.bytes());
         long begin = System.nanoTime();
         long end = begin + TimeUnit.SECONDS.toNanos(load.seconds());
         long sent = 0;
@@ -53,7 +55,7 @@ final class Flood {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
-        return new Outcome(rejected.sum(), failed.sum(), latencies.result());
+        return new Outcome(rejected.sum(), failed.sum(), Load.Result.of(latencies.summary()));
     }
 
     private BiFunction<@Nullable Object, @Nullable Throwable, Boolean> counter(long start) {

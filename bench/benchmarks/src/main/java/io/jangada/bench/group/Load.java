@@ -1,8 +1,14 @@
 package io.jangada.bench.group;
 
+import io.jangada.cli.load.ClosedLoop;
+import io.jangada.cli.load.Latencies;
+import io.jangada.cli.load.OpenLoop;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.HdrHistogram.Histogram;
 
 /**
  * Commands to execute.
@@ -40,7 +46,24 @@ record Load(int clients, int bytes, int seconds, long perSecond) {
      * @throws IllegalStateException if a command fails
      */
     Result run(Function<byte[], CompletableFuture<?>> target) throws InterruptedException {
-        return perSecond == 0 ? ClosedLoop.run(target, this) : OpenLoop.run(target, this);
+        if (perSecond == 0) {
+            return Result.of(start(target).await());
+        }
+        byte[] command = randomBytes(bytes);
+        return Result.of(OpenLoop.run((number, due) -> target.apply(command), perSecond, seconds, clients));
+    }
+
+    /** Starts this load as a closed loop. */
+    ClosedLoop start(Function<byte[], CompletableFuture<?>> target) {
+        byte[] command = randomBytes(bytes);
+        return ClosedLoop.timed((client, number) -> target.apply(command), clients, Duration.ofSeconds(seconds));
+    }
+
+    /** Returns this number of random bytes, which are the same on each call. */
+    static byte[] randomBytes(int count) {
+        byte[] random = new byte[count];
+        new Random(count).nextBytes(random);
+        return random;
     }
 
     @Override
@@ -50,6 +73,17 @@ record Load(int clients, int bytes, int seconds, long perSecond) {
 
     /** The measurements of a load. Times are in microseconds. */
     record Result(double perSecond, double median, double p99, double p999, double longest, long operations) {
+
+        static Result of(Latencies.Summary summary) {
+            Histogram nanos = summary.nanos();
+            return new Result(
+                    summary.perSecond(),
+                    nanos.getValueAtPercentile(50) / 1e3,
+                    nanos.getValueAtPercentile(99) / 1e3,
+                    nanos.getValueAtPercentile(99.9) / 1e3,
+                    nanos.getMaxValue() / 1e3,
+                    nanos.getTotalCount());
+        }
 
         /** Reads what {@link #toString} has written. */
         static Result of(String text) {

@@ -1,6 +1,7 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.BenchFolder;
+import io.jangada.cli.load.Latencies;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.disk.RealDisk;
@@ -64,7 +65,7 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
 
     /** Writes the files once, so that the measured syncs change no metadata. */
     private static void createFiles(Disk disk) throws IOException {
-        ByteBuffer data = disk.allocate(LARGE_BYTES).put(Latencies.command(LARGE_BYTES));
+        ByteBuffer data = disk.allocate(LARGE_BYTES).put(Load.randomBytes(LARGE_BYTES));
         for (int node = 0; node < Cluster.NODES; node++) {
             disk.create("file-" + node).close();
             try (DiskFile file = disk.openForBlocks("file-" + node)) {
@@ -79,7 +80,7 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
     private static Load.Result writes(ExecutorService threads, Disk disk, boolean direct, int bytes)
             throws IOException, InterruptedException, ExecutionException {
         ByteBuffer data =
-                disk.allocate(LARGE_BYTES).put(Latencies.command(bytes)).flip();
+                disk.allocate(LARGE_BYTES).put(Load.randomBytes(bytes)).flip();
         Latencies latencies = new Latencies();
         List<Callable<Boolean>> writers = new ArrayList<>();
         for (String name : disk.list()) {
@@ -96,7 +97,7 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
         for (Future<Boolean> writer : threads.invokeAll(writers)) {
             writer.get();
         }
-        return latencies.result();
+        return Load.Result.of(latencies.summary());
     }
 
     private static Load.Result roundTrips(ExecutorService threads) throws IOException {
@@ -113,7 +114,7 @@ record MachineLimits(boolean direct, double syncMicros, double roundTripMicros, 
                 client.getOutputStream().write(message);
                 echo.readFully(message);
             });
-            return latencies.result();
+            return Load.Result.of(latencies.summary());
         }
     }
 

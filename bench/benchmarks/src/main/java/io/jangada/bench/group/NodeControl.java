@@ -2,6 +2,7 @@ package io.jangada.bench.group;
 
 import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
+import io.jangada.cli.load.ClosedLoop;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
@@ -72,7 +73,8 @@ final class NodeControl {
                     case "entries" -> status.lastIndex() - status.firstIndex() + 1;
                     case "flood" -> Flood.run(node::propose, Load.of(argument));
                     case "begin" -> begin(Load.of(argument));
-                    case "end" -> Objects.requireNonNull(background).stop();
+                    case "end" ->
+                        Load.Result.of(Objects.requireNonNull(background).stop());
                     case "retries" -> retries.get();
                     case "slow" -> slowdown.getAndSet(Integer.parseInt(argument));
                     case "snapshot" -> snapshot(Integer.parseInt(argument));
@@ -86,7 +88,7 @@ final class NodeControl {
 
     private String begin(Load load) {
         retries.set(0);
-        background = ClosedLoop.start(command -> propose(command, System.nanoTime()), load);
+        background = load.start(command -> propose(command, System.nanoTime()));
         return "started";
     }
 

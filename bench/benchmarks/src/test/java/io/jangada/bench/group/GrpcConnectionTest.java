@@ -50,7 +50,7 @@ final class GrpcConnectionTest {
     @Test
     void callsBeyondAllWindowsAndTheStreamLimitGetTheirOwnResponses() throws IOException {
         List<ByteString> values = IntStream.range(0, 18)
-                .mapToObj(i -> ByteString.copyFrom(Latencies.command(1_000_000 + i)))
+                .mapToObj(i -> ByteString.copyFrom(Load.randomBytes(1_000_000 + i)))
                 .toList();
 
         List<CompletableFuture<byte[]>> responses =

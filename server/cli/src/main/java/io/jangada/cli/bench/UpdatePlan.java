@@ -16,9 +16,4 @@ public record UpdatePlan(int rate, int valueBytes, int warmUpSeconds, int second
     long firstMeasured() {
         return (long) rate * warmUpSeconds;
     }
-
-    /** Returns the number after the last update. */
-    long end() {
-        return firstMeasured() + (long) rate * seconds;
-    }
 }

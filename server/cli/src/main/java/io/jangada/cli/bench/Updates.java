@@ -4,24 +4,24 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.cli.load.OpenLoop;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Puts a key at a constant rate, without waiting for the answers. */
-final class Updates implements StreamObserver<PutResponse> {
+/** Puts a key at a constant rate. */
+final class Updates {
     private static final int MAX_PENDING = 1_000;
 
     private final KVGrpc.KVStub kv;
     private final ByteString key;
     private final UpdatePlan plan;
     private final Consumer<Status> failure;
-    private final Semaphore free = new Semaphore(MAX_PENDING);
 
     Updates(Channel channel, ByteString key, UpdatePlan plan, Consumer<Status> failure) {
         this.kv = KVGrpc.newStub(channel);
@@ -31,21 +31,19 @@ final class Updates implements StreamObserver<PutResponse> {
     }
 
     /**
-     * Sends the updates with these numbers.
+     * Sends updates for this time, and waits for their answers.
      *
+     * @param first the number of the first update
      * @param check runs before each update and can end this method with an exception
      */
-    void send(long from, long to, Runnable check) throws InterruptedException {
-        long start = System.nanoTime();
-        for (long number = from; number < to; number++) {
+    void send(long first, int seconds, Runnable check) throws InterruptedException {
+        OpenLoop.Target puts = (number, due) -> {
             check.run();
-            long due = start + (number - from) * 1_000_000_000L / plan.rate();
-            for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-                LockSupport.parkNanos(this, left);
-            }
-            free.acquire();
-            kv.put(request(number, due), this);
-        }
+            Answer answer = new Answer();
+            kv.withDeadlineAfter(1, TimeUnit.MINUTES).put(request(first + number, due), answer);
+            return answer.ended;
+        };
+        OpenLoop.run(puts, plan.rate(), seconds, MAX_PENDING);
     }
 
     private PutRequest request(long number, long due) {
@@ -57,19 +55,23 @@ final class Updates implements StreamObserver<PutResponse> {
                 .build();
     }
 
-    @Override
-    public void onNext(PutResponse response) {
-        free.release();
-    }
+    private final class Answer implements StreamObserver<PutResponse> {
+        final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    @Override
-    public void onError(Throwable error) {
-        failure.accept(Status.fromThrowable(error));
-        free.release();
-    }
+        @Override
+        public void onNext(PutResponse response) {
+            // Only the events are measured.
+        }
 
-    @Override
-    public void onCompleted() {
-        // The answer has been handled.
+        @Override
+        public void onError(Throwable error) {
+            failure.accept(Status.fromThrowable(error));
+            ended.complete(false);
+        }
+
+        @Override
+        public void onCompleted() {
+            ended.complete(true);
+        }
     }
 }

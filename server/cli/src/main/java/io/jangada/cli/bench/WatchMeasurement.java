@@ -91,10 +91,10 @@ public final class WatchMeasurement implements AutoCloseable {
      */
     public WatchResult run() throws InterruptedException {
         Updates source = new Updates(connect(), KEY, updates, this::ended);
-        source.send(0, updates.firstMeasured(), this::check);
+        source.send(0, updates.warmUpSeconds(), this::check);
         long start = System.nanoTime();
         Duration cpuBefore = cpuTime();
-        source.send(updates.firstMeasured(), updates.end(), this::check);
+        source.send(updates.firstMeasured(), updates.seconds(), this::check);
         long expected = (long) watches.watchers() * updates.rate() * updates.seconds();
         long sent = System.nanoTime();
         while (received() < expected && System.nanoTime() - sent < PATIENCE_NANOS) {
