@@ -28,7 +28,7 @@ final class DelCommand extends ClientCommand {
                 .build();
         DeleteRangeResponse response = clusterClient().delete(request);
         if (isJson()) {
-            out().println(JsonOutput.delete(response));
+            out().println(JsonOutput.of(response));
             return ExitCode.OK;
         }
         out().println(response.getDeleted());

@@ -53,7 +53,7 @@ final class GetCommand extends ClientCommand {
                 .build();
         RangeResponse response = clusterClient().range(request);
         if (isJson()) {
-            out().println(JsonOutput.range(response));
+            out().println(JsonOutput.of(response));
         } else if (countOnly) {
             out().println(response.getCount());
         } else {

@@ -49,7 +49,7 @@ final class PutCommand extends ClientCommand {
         }
         PutResponse response = clusterClient().put(request.build());
         if (isJson()) {
-            out().println(JsonOutput.put(response));
+            out().println(JsonOutput.of(response));
         } else {
             out().println("OK");
             if (response.hasPrevKv()) {

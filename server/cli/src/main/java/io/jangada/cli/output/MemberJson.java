@@ -18,7 +18,7 @@ public final class MemberJson {
     }
 
     static void state(JsonWriter json, StateResponse state) throws IOException {
-        JsonOutput.open(json, state.getHeader());
+        JsonLine.value(json.beginObject().name("header"), state.getHeader());
         json.name("role").value(state.getRole());
         json.name("leader").value(JsonLine.unsigned(state.getLeader()));
         json.name("firstIndex").value(state.getFirstIndex());
@@ -32,7 +32,7 @@ public final class MemberJson {
 
     public static String change(ChangeResponse response) {
         return JsonLine.of(json -> {
-            JsonOutput.open(json, response.getHeader());
+            JsonLine.value(json.beginObject().name("header"), response.getHeader());
             json.name("ID").value(JsonLine.unsigned(response.getId()));
             membership(json, response.getMembership());
             json.endObject();
@@ -41,7 +41,7 @@ public final class MemberJson {
 
     public static String transfer(TransferResponse response) {
         return JsonLine.of(json -> {
-            JsonOutput.open(json, response.getHeader());
+            JsonLine.value(json.beginObject().name("header"), response.getHeader());
             json.name("leader").value(JsonLine.unsigned(response.getLeader()));
             json.endObject();
         });
@@ -61,8 +61,8 @@ public final class MemberJson {
         json.beginObject();
         json.name("ID").value(JsonLine.unsigned(member.getId()));
         json.name("name").value(member.getName());
-        JsonLine.texts(json, "peerURLs", member.getPeerUrlsList());
-        JsonLine.texts(json, "clientURLs", member.getClientUrlsList());
+        JsonLine.value(json.name("peerURLs"), member.getPeerUrlsList());
+        JsonLine.value(json.name("clientURLs"), member.getClientUrlsList());
         json.name("isLearner").value(!member.getVoter() && !member.getOutgoing());
         json.name("voter").value(member.getVoter());
         json.name("outgoing").value(member.getOutgoing());

@@ -23,7 +23,7 @@ class JsonOutputTest {
 
     @Test
     void aPutHasOnlyAHeader() {
-        assertThat(JsonOutput.put(PutResponse.newBuilder().setHeader(HEADER).build()))
+        assertThat(JsonOutput.of(PutResponse.newBuilder().setHeader(HEADER).build()))
                 .isEqualTo(HEADER_JSON + "}");
     }
 
@@ -39,7 +39,7 @@ class JsonOutputTest {
                         .setModRevision(2)
                         .setVersion(1))
                 .build();
-        assertThat(JsonOutput.range(response))
+        assertThat(JsonOutput.of(response))
                 .isEqualTo(HEADER_JSON + ",\"kvs\":[{\"key\":\"YQ==\",\"create_revision\":2,\"mod_revision\":2,"
                         + "\"version\":1,\"value\":\"MQ==\"}],\"count\":1}");
     }
@@ -54,19 +54,19 @@ class JsonOutputTest {
                 .setLease(7)
                 .build();
         String previousJson = "{\"key\":\"YQ==\",\"create_revision\":2,\"mod_revision\":3,\"version\":2,\"lease\":7}";
-        assertThat(JsonOutput.put(PutResponse.newBuilder()
+        assertThat(JsonOutput.of(PutResponse.newBuilder()
                         .setHeader(HEADER)
                         .setPrevKv(previous)
                         .build()))
                 .isEqualTo(HEADER_JSON + ",\"prev_kv\":" + previousJson + "}");
-        assertThat(JsonOutput.delete(DeleteRangeResponse.newBuilder()
+        assertThat(JsonOutput.of(DeleteRangeResponse.newBuilder()
                         .setHeader(HEADER)
                         .setDeleted(2)
                         .addPrevKvs(previous)
                         .addPrevKvs(previous)
                         .build()))
                 .isEqualTo(HEADER_JSON + ",\"deleted\":2,\"prev_kvs\":[" + previousJson + "," + previousJson + "]}");
-        assertThat(JsonOutput.range(RangeResponse.newBuilder()
+        assertThat(JsonOutput.of(RangeResponse.newBuilder()
                         .setHeader(HEADER)
                         .setMore(true)
                         .setCount(3)
