@@ -8,7 +8,12 @@ import picocli.CommandLine.Command;
         header = "A replicated key-value server that etcd clients can use.",
         description = "%nStart here: @|bold jangada dev|@ runs a cluster of three nodes on this machine.%n",
         footerHeading = "%n",
-        footer = "'jangada COMMAND --help' explains a command. docs/server/command-line.md is the reference.",
+        footer = {
+            "Commands of the start script:",
+            "  etcd           Runs a server with the flags of etcd, as bin/etcd does.",
+            "  class-archive  Creates the archive from which servers start faster.",
+            "%n'jangada COMMAND --help' explains a command. docs/server/command-line.md is the reference."
+        },
         exitCodeList = {
             "0:success, or a server stopped by a signal",
             "1:the operation failed: the cluster rejected it, or its outcome is unknown",

@@ -10,9 +10,9 @@ import java.util.Locale;
 /** The command that starts a server, with the Java and the jars of this process. */
 final class JavaCommand {
 
-    /** Three nodes share one machine, so heaps are small, and the collector is the one with the lowest overhead. */
-    private static final List<String> MEMORY = List.of(
-            "-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=192m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+    /** Three nodes share one machine, so heaps are small. */
+    private static final List<String> MEMORY =
+            List.of("-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=192m", "-XX:+ExitOnOutOfMemoryError");
 
     private JavaCommand() {}
 
@@ -31,6 +31,10 @@ final class JavaCommand {
         }
         command.addAll(archiveOptions(System.getProperty("jangada.server.archive", "")));
         String own = System.getenv("JANGADA_JAVA_OPTS");
+        // This collector has the lowest overhead. Java rejects two collectors, so the user's choice replaces it.
+        if (own == null || !own.matches("(?s).*-XX:\\+Use(G1|Parallel|Z|Shenandoah|Epsilon)GC.*")) {
+            command.add("-XX:+UseSerialGC");
+        }
         if (own != null && !own.isBlank()) {
             command.addAll(List.of(own.strip().split("\\s+", -1)));
         }
