@@ -56,6 +56,7 @@ class RestoreSnapshotTest {
         public Optional<StateSnapshot> snapshot() {
             List<StateFile> all = files.entrySet().stream()
                     .map(file -> StateFile.of(file.getKey(), file.getValue()))
+                    .map(file -> file.name().equals("file1") ? file.withoutDigest() : file)
                     .toList();
             return Optional.of(new StateSnapshot() {
                 @Override
@@ -83,10 +84,12 @@ class RestoreSnapshotTest {
     }
 
     private final Files state = new Files();
+    private final Path folder;
     private final RaftNode<Integer> node;
     private final Semaphore unblock = new Semaphore(0);
 
     RestoreSnapshotTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
         node = Jangada.builder(state)
                 .self(NodeId.of(1), "a:1")
                 .network(new LocalNetwork())
@@ -126,6 +129,16 @@ class RestoreSnapshotTest {
                 return -1;
             }
         };
+    }
+
+    @Test
+    void theNodeComputesNoDigestOfAFileThatNeedsNone() throws IOException {
+        node.takeSnapshot().join();
+        try (var stored = java.nio.file.Files.walk(folder)) {
+            assertThat(stored.map(path -> String.valueOf(path.getFileName())))
+                    .filteredOn(name -> name.matches("0{8}.*[.]part"))
+                    .hasSize(1);
+        }
     }
 
     @Test

@@ -14,8 +14,8 @@ import java.util.Optional;
  * and its snapshots share files through hard links where the file system supports them. To change a file, write a new
  * one and rename it.
  *
- * <p>Snapshots identify files by their content. A file that was in an earlier snapshot is neither stored nor sent
- * again.
+ * <p>If an earlier snapshot has a file with the same name and content, the file is neither stored nor sent again. If it
+ * is a hard link to that file, it is not read again either.
  */
 public interface StateFile {
     /**
@@ -35,6 +35,55 @@ public interface StateFile {
      * must not write to it.
      */
     Optional<Path> path();
+
+    /**
+     * Returns whether snapshots identify this file by the SHA-256 of its content. The default is true.
+     *
+     * @see #withoutDigest
+     */
+    default boolean needsDigest() {
+        return true;
+    }
+
+    /**
+     * Returns this file for a snapshot that does not compute its SHA-256, which is most of the CPU time of a snapshot.
+     * The first snapshot that contains the file gives it a unique identity instead.
+     *
+     * <ul>
+     *   <li>Equal files that different nodes have written get different identities. A follower therefore receives the
+     *       leader's file even if it has written the same bytes itself.
+     *   <li>Versions of the library without this method reject such a snapshot. Use it only if all members have it.
+     * </ul>
+     */
+    default StateFile withoutDigest() {
+        StateFile file = this;
+        return new StateFile() {
+            @Override
+            public String name() {
+                return file.name();
+            }
+
+            @Override
+            public long sizeBytes() throws IOException {
+                return file.sizeBytes();
+            }
+
+            @Override
+            public InputStream open() throws IOException {
+                return file.open();
+            }
+
+            @Override
+            public Optional<Path> path() {
+                return file.path();
+            }
+
+            @Override
+            public boolean needsDigest() {
+                return false;
+            }
+        };
+    }
 
     /** Returns the file at a path. Its name in the state is the last element of the path. */
     static StateFile at(Path path) {

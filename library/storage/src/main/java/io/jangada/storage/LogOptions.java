@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * @param writeBufferBytes the number of bytes to collect before a write, from 4 KiB to 256 MiB; a larger entry is still
  *     written at once
  * @param spareSegments the number of old segments to keep for reuse, from 0 to 64; others are deleted
- * @param folderIds supplies the random id of a new folder
+ * @param folderIds supplies the random id of a new folder, and the random part of the identity of each state file
  * @param preparer creates new segments and removes old ones, about once for each segment; a simulation uses
  *     {@code Runnable::run}
  * @param reserveBytes the node rejects commands while the file system has less free space than this; the reserve always

@@ -23,6 +23,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * A write-ahead log in a folder of segment files. {@code docs/internals/formats/log.md} describes the format.
@@ -40,6 +41,7 @@ public final class SegmentedLog implements Storage {
     private final LogWriter writer;
     private final LogReader reader;
     private final SpaceMonitor space;
+    private final LongSupplier random;
     private volatile boolean closed;
 
     private SegmentedLog(
@@ -48,7 +50,8 @@ public final class SegmentedLog implements Storage {
             FolderIdentity folder,
             RecoveredLog recovered,
             LogWriter writer,
-            SpaceMonitor space) {
+            SpaceMonitor space,
+            LongSupplier random) {
         this.failure = new LogFailure(disk.location());
         this.lock = lock;
         this.disk = disk;
@@ -58,6 +61,7 @@ public final class SegmentedLog implements Storage {
         this.writer = writer;
         this.reader = new LogReader(disk, folder, recovered.index());
         this.space = space;
+        this.random = random;
     }
 
     /**
@@ -102,7 +106,7 @@ public final class SegmentedLog implements Storage {
         SegmentRemover remover = new SegmentRemover(disk, options.preparer(), spares, recovered.otherSegments());
         LogWriter writer = new LogWriter(disk, folder, recovered, allocator, remover, options.writeBufferBytes());
         SpaceMonitor space = new SpaceMonitor(disk, segmentBytes, options.reserveBytes(), spares);
-        return new SegmentedLog(disk, lock, folder, recovered, writer, space);
+        return new SegmentedLog(disk, lock, folder, recovered, writer, space, options.folderIds());
     }
 
     @Override
@@ -126,6 +130,10 @@ public final class SegmentedLog implements Storage {
 
     FolderIdentity folder() {
         return folder;
+    }
+
+    LongSupplier random() {
+        return random;
     }
 
     SpaceMonitor spaceMonitor() {

@@ -15,6 +15,7 @@ import io.jangada.storage.snapshot.ContentReader;
 import io.jangada.storage.snapshot.HeldParts;
 import io.jangada.storage.snapshot.IncomingSnapshot;
 import io.jangada.storage.snapshot.Manifest;
+import io.jangada.storage.snapshot.PartIdentities;
 import io.jangada.storage.snapshot.PartStore;
 import io.jangada.storage.snapshot.SnapshotCatalog;
 import io.jangada.storage.snapshot.SnapshotFingerprint;
@@ -30,6 +31,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,7 @@ public final class SnapshotFiles implements SnapshotStore {
 
     private final Disk disk;
     private final FolderIdentity folder;
+    private final LongSupplier random;
     private final SpaceMonitor space;
     private final SnapshotOptions options;
     private final SnapshotCatalog catalog;
@@ -73,6 +76,7 @@ public final class SnapshotFiles implements SnapshotStore {
         this.disk = log.diskForSnapshots();
         this.space = log.spaceMonitor();
         this.folder = log.folder();
+        this.random = log.random();
         this.options = options;
         this.catalog = catalog;
         this.parts = parts;
@@ -187,29 +191,44 @@ public final class SnapshotFiles implements SnapshotStore {
 
     private StoredSnapshot takeFiles(SnapshotMeta expected, List<StateFile> files) throws IOException {
         AtomicLong newBytes = new AtomicLong();
-        Manifest previous = catalog.newest().map(StoredSnapshot::manifest).orElse(null);
-        Manifest manifest = parts.store(files, previous, options.chunkBytes(), newBytes::addAndGet);
+        PartIdentities identities = new PartIdentities(folder.owner().node(), expected.index(), random);
+        Manifest manifest = null;
+        StoredSnapshot stored = null;
         try {
-            // The names of the state files must be durable before the name of the snapshot that needs them.
-            disk.sync();
-            SnapshotMeta complete = new SnapshotMeta(
-                    expected.index(),
-                    expected.term(),
-                    expected.membership(),
-                    manifest.contentBytes(),
-                    SnapshotFingerprint.of(manifest.encoded()),
-                    manifest.encoded().length);
-            StoredSnapshot stored = write(complete, manifest, out -> out.write(manifest.encoded()));
+            manifest = parts.store(files, identities, options.chunkBytes(), newBytes::addAndGet);
+            stored = writeManifest(expected, manifest);
             LOG.info(
                     "snapshot of index {}: {} files, {} of {} bytes are new",
-                    complete.index(),
+                    expected.index(),
                     files.size(),
                     newBytes.get(),
-                    complete.sizeBytes());
+                    manifest.contentBytes());
             return publish(FileNames.SNAPSHOT_STAGED, stored);
+        } catch (IOException | RuntimeException | Error e) {
+            // The next attempt assigns other identities, so these files would accumulate. They must remain if the
+            // snapshot may have its final name.
+            if (stored == null) {
+                identities.fileNames().forEach(name -> discard(name, e));
+            }
+            throw e;
         } finally {
-            parts.release(manifest);
+            if (manifest != null) {
+                parts.release(manifest);
+            }
         }
+    }
+
+    private StoredSnapshot writeManifest(SnapshotMeta expected, Manifest manifest) throws IOException {
+        // The names of the state files must be durable before the name of the snapshot that needs them.
+        disk.sync();
+        SnapshotMeta complete = new SnapshotMeta(
+                expected.index(),
+                expected.term(),
+                expected.membership(),
+                manifest.contentBytes(),
+                SnapshotFingerprint.of(manifest.encoded()),
+                manifest.encoded().length);
+        return write(complete, manifest, out -> out.write(manifest.encoded()));
     }
 
     /** Writes the content of a snapshot file. */

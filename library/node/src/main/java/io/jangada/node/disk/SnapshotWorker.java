@@ -222,6 +222,11 @@ public final class SnapshotWorker implements Worker {
             public Optional<Path> path() {
                 return file.path();
             }
+
+            @Override
+            public boolean needsDigest() {
+                return file.needsDigest();
+            }
         }
     }
 }

@@ -19,7 +19,7 @@ public final class FileNames {
     public static final String SNAPSHOT_STAGED = "snapshot.tmp";
     /** A snapshot from another node until it has arrived completely. */
     public static final String SNAPSHOT_INCOMING = "incoming.tmp";
-    /** A state file of this node until its digest is known. */
+    /** A state file of this node until it is complete. */
     public static final String PART_STAGED = "part.tmp";
     /** A state file from another node until it has arrived completely. */
     public static final String PART_INCOMING = "incoming-part.tmp";
@@ -92,9 +92,9 @@ public final class FileNames {
                 .toList();
     }
 
-    /** Returns the name of a state file whose content has this digest in hexadecimal digits. */
-    public static String part(String digest) {
-        return digest + ".part";
+    /** Returns the name of a state file with this identity in hexadecimal digits. */
+    public static String part(String identity) {
+        return identity + ".part";
     }
 
     /** Returns the names of all state files in this listing. */

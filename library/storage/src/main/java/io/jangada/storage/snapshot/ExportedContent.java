@@ -5,9 +5,8 @@ import io.jangada.core.model.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and verifies the content of an exported snapshot. Needs memory for one piece and the manifest. */
@@ -15,7 +14,8 @@ public final class ExportedContent implements Backup {
     private final SnapshotMeta meta;
     private final InputStream in;
     private final SnapshotFingerprint fingerprint = new SnapshotFingerprint();
-    private final MessageDigest digest = PartHasher.newDigest();
+    /** The checksum of the bytes that were read of the current chunk of a file. */
+    private final CRC32C chunk = new CRC32C();
     /** Null if the content is a stream, or before the manifest is read. */
     private @Nullable Manifest manifest;
 
@@ -57,13 +57,28 @@ public final class ExportedContent implements Backup {
         List<SnapshotPart> files = manifest.parts();
         SnapshotPart file = files.get(completeFiles);
         long end = manifest.startOf(completeFiles + 1);
+        long position = offset - manifest.startOf(completeFiles);
         byte[] bytes = readTo(end, maxBytes);
-        digest.update(bytes);
+        verify(file, position, bytes);
         if (offset == end) {
-            require(HexFormat.of().formatHex(digest.digest()).equals(file.digest()), "its file " + file.name());
             ended = ++completeFiles == files.size();
         }
         return new Piece(file.name(), bytes);
+    }
+
+    /** Verifies each chunk that ends in these bytes, which start at this position of the file. */
+    private void verify(SnapshotPart file, long position, byte[] bytes) throws IOException {
+        for (int done = 0; done < bytes.length; ) {
+            int number = (int) ((position + done) / file.chunkBytes());
+            int missing = (int) (file.positionOf(number) + file.lengthOf(number) - position - done);
+            int count = Math.min(missing, bytes.length - done);
+            chunk.update(bytes, done, count);
+            done += count;
+            if (count == missing) {
+                require((int) chunk.getValue() == file.checksum(number), "its file " + file.name());
+                chunk.reset();
+            }
+        }
     }
 
     private Manifest readManifest() throws IOException {

@@ -14,10 +14,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The list of the state files in a snapshot, with their digests and checksums. The content of such a snapshot is the
+ * The list of the state files in a snapshot, with their identities and checksums. The content of such a snapshot is the
  * manifest, followed by the files ({@code docs/internals/formats/snapshot.md}).
  *
  * <p>A manifest has four bytes for each chunk of the state: 64 KiB for 1 GiB in chunks of 64 KiB.
@@ -29,7 +28,6 @@ public final class Manifest {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
     private static final int MAGIC = 0x4a4d414e; // "JMAN"
     private static final int VERSION = 1;
-    private static final int DIGEST_BYTES = 32;
 
     private final List<SnapshotPart> parts;
     private final byte[] encoded;
@@ -63,7 +61,7 @@ public final class Manifest {
                 out.writeByte(part.name().length());
                 out.write(part.name().getBytes(StandardCharsets.US_ASCII));
                 out.writeLong(part.sizeBytes());
-                out.write(HexFormat.of().parseHex(part.digest()));
+                out.write(HexFormat.of().parseHex(part.identity()));
                 for (int chunk = 0; chunk < part.chunks(); chunk++) {
                     out.writeInt(part.checksum(chunk));
                 }
@@ -142,8 +140,8 @@ public final class Manifest {
         byte[] name = new byte[in.get() & 0xff];
         in.get(name);
         long size = in.getLong();
-        byte[] digest = new byte[DIGEST_BYTES];
-        in.get(digest);
+        byte[] identity = new byte[PartIdentities.BYTES];
+        in.get(identity);
         long chunks = size < 0 ? -1 : SnapshotPart.chunks(size, chunkBytes);
         if (chunks < 0 || chunks > in.remaining() / Integer.BYTES) {
             throw new SnapshotFormatException(in.position(), "the manifest has a file of " + size + " bytes");
@@ -153,7 +151,7 @@ public final class Manifest {
         return new SnapshotPart(
                 new String(name, StandardCharsets.US_ASCII),
                 size,
-                HexFormat.of().formatHex(digest),
+                HexFormat.of().formatHex(identity),
                 chunkBytes,
                 checksums);
     }
@@ -188,16 +186,6 @@ public final class Manifest {
             number++; // an empty file has the same offset as the next one
         }
         return number;
-    }
-
-    @Nullable
-    SnapshotPart named(String name) {
-        for (SnapshotPart part : parts) {
-            if (part.name().equals(name)) {
-                return part;
-            }
-        }
-        return null;
     }
 
     /** Returns the names that the state files have in the log folder. */

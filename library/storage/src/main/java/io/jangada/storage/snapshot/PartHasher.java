@@ -5,21 +5,36 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Computes the digest and the checksums of a state file from its chunks, in order. */
+/** Computes the identity and the checksums of a state file from its chunks, in order. */
 final class PartHasher {
     private final int chunkBytes;
-    private final MessageDigest digest;
+    private final Consumer<ByteBuffer> digest;
+    private final Supplier<String> identity;
     private int[] checksums = new int[16];
     private int chunks;
     private long size;
 
-    PartHasher(int chunkBytes) {
+    private PartHasher(int chunkBytes, Consumer<ByteBuffer> digest, Supplier<String> identity) {
         this.chunkBytes = chunkBytes;
-        this.digest = newDigest();
+        this.digest = digest;
+        this.identity = identity;
     }
 
-    static MessageDigest newDigest() {
+    /** Returns a hasher for a file whose identity is its SHA-256. */
+    static PartHasher withDigest(int chunkBytes) {
+        MessageDigest digest = newDigest();
+        return new PartHasher(chunkBytes, digest::update, () -> HexFormat.of().formatHex(digest.digest()));
+    }
+
+    /** Returns a hasher that computes only the checksums. */
+    static PartHasher withIdentity(int chunkBytes, String identity) {
+        return new PartHasher(chunkBytes, content -> {}, () -> identity);
+    }
+
+    private static MessageDigest newDigest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -34,12 +49,11 @@ final class PartHasher {
         }
         checksums[chunks++] = SnapshotPart.checksumOf(content);
         size += content.remaining();
-        digest.update(content.duplicate());
+        digest.accept(content.duplicate());
     }
 
     /** Returns the description of the file. Call this only once. */
     SnapshotPart finish(String name) {
-        return new SnapshotPart(
-                name, size, HexFormat.of().formatHex(digest.digest()), chunkBytes, Arrays.copyOf(checksums, chunks));
+        return new SnapshotPart(name, size, identity.get(), chunkBytes, Arrays.copyOf(checksums, chunks));
     }
 }

@@ -58,6 +58,10 @@ final class PartReader implements Closeable {
         for (int chunk = 0; chunk < part.chunks(); chunk++) {
             chunk(chunk);
         }
+        verifyLength();
+    }
+
+    void verifyLength() throws IOException {
         if (file.size() != part.sizeBytes()) {
             throw damaged(part.chunks(), "the file is longer than its content");
         }

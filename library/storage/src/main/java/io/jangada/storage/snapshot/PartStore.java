@@ -20,8 +20,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state files of all snapshots. Each file is named after its content, so snapshots with the same content share it.
- * Thread-safe.
+ * The state files of all snapshots. Each file is named after its identity, and snapshots share the files that they have
+ * in common. Thread-safe.
  *
  * <p>A file remains while a snapshot in the catalog needs it, or one that is being written or received ({@link #hold}).
  */
@@ -39,45 +39,93 @@ public final class PartStore {
     }
 
     /**
-     * Stores the files of a state, and holds them. Uses hard links if the disk supports them, and copies otherwise.
-     * Does not read files again that the previous snapshot already contains.
+     * Stores the files of a state, and holds them. Uses hard links if the disk supports them, and copies otherwise. A
+     * file of an earlier snapshot keeps its identity and its checksums.
      *
      * <p>The content is durable afterwards, but not the names.
      *
-     * @param previous the manifest of the previous snapshot, or null
      * @param newBytes receives the size of each file that did not exist
      */
-    public Manifest store(List<StateFile> files, @Nullable Manifest previous, int chunkBytes, LongConsumer newBytes)
+    public Manifest store(List<StateFile> files, PartIdentities identities, int chunkBytes, LongConsumer newBytes)
             throws IOException {
+        Map<String, Set<SnapshotPart>> earlier = holdEarlier();
         List<SnapshotPart> parts = new ArrayList<>();
         try {
             for (StateFile file : files) {
                 requireUndamaged(file);
-                SnapshotPart known = previous == null ? null : findLinked(file, previous);
+                SnapshotPart known = reuse(file, earlier.getOrDefault(file.name(), Set.of()), chunkBytes);
+                SnapshotPart part = known == null ? stage(file, identities, chunkBytes) : known;
+                hold(part);
+                parts.add(part);
                 if (known == null) {
-                    parts.add(store(file, chunkBytes));
-                    newBytes.accept(file.sizeBytes());
-                } else {
-                    hold(known);
-                    parts.add(known);
+                    adopt(FileNames.PART_STAGED, part);
+                    newBytes.accept(part.sizeBytes());
                 }
             }
             return Manifest.of(parts, chunkBytes);
         } catch (IOException | RuntimeException | Error e) {
             parts.forEach(this::release);
             throw e;
+        } finally {
+            earlier.values().forEach(named -> named.forEach(this::release));
         }
     }
 
-    /** Returns the file of the previous snapshot to which this one is a hard link, or null. */
-    private @Nullable SnapshotPart findLinked(StateFile file, Manifest previous) throws IOException {
+    /** Holds the files of all snapshots, because a snapshot that arrives meanwhile can replace these snapshots. */
+    private synchronized Map<String, Set<SnapshotPart>> holdEarlier() {
+        Map<String, Set<SnapshotPart>> earlier = catalog.partsByName();
+        earlier.values().forEach(named -> named.forEach(this::hold));
+        return earlier;
+    }
+
+    /**
+     * Returns the earlier file that has the content of this one, or null. Only a hard link or equal bytes prove that:
+     * different files can have the same name, size and checksums.
+     */
+    private @Nullable SnapshotPart reuse(StateFile file, Set<SnapshotPart> earlier, int chunkBytes) throws IOException {
+        long size = file.sizeBytes();
+        List<SnapshotPart> candidates = earlier.stream()
+                .filter(part -> part.sizeBytes() == size && part.chunkBytes() == chunkBytes)
+                .filter(part -> !file.needsDigest() || PartIdentities.isDigest(part.identity()))
+                .toList();
         Path path = file.path().orElse(null);
-        SnapshotPart part = previous.named(file.name());
-        boolean same = path != null
-                && part != null
-                && part.sizeBytes() == file.sizeBytes()
-                && disk.isLink(path, part.fileName());
-        return same ? part : null;
+        for (SnapshotPart part : candidates) {
+            if (path != null && disk.isLink(path, part.fileName())) {
+                return part;
+            }
+        }
+        for (SnapshotPart part : candidates) {
+            if (hasContentOf(part, file)) {
+                // A link frees the space of the copy, and the next snapshot need not compare the files.
+                if (stageLink(file)) {
+                    try (DiskFile linked = disk.open(FileNames.PART_STAGED)) {
+                        linked.force(true);
+                    }
+                    adopt(FileNames.PART_STAGED, part);
+                }
+                return part;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the stored file exists, is intact and has the same bytes as the file of the state. */
+    private boolean hasContentOf(SnapshotPart part, StateFile file) throws IOException {
+        if (!disk.list().contains(part.fileName())) {
+            return false;
+        }
+        try (PartReader reader = new PartReader(disk, part);
+                InputStream in = file.open()) {
+            for (int chunk = 0; chunk < part.chunks(); chunk++) {
+                if (!reader.chunk(chunk).equals(ByteBuffer.wrap(in.readNBytes(part.lengthOf(chunk))))) {
+                    return false;
+                }
+            }
+            reader.verifyLength();
+            return in.read() < 0;
+        } catch (CorruptSnapshotException e) {
+            return false;
+        }
     }
 
     /**
@@ -97,31 +145,31 @@ public final class PartStore {
         }
     }
 
-    private SnapshotPart store(StateFile file, int chunkBytes) throws IOException {
-        String staged = FileNames.PART_STAGED;
-        deleteIfPresent(staged);
-        Path path = file.path().orElse(null);
-        boolean linked = path != null && disk.link(path, staged);
-        SnapshotPart part;
-        try (DiskFile target = linked ? disk.open(staged) : disk.create(staged)) {
-            part = (linked ? hash(target, chunkBytes) : copy(file, target, chunkBytes)).finish(file.name());
+    /** Links or copies the file to the temporary name, durably. Reads it once. */
+    private SnapshotPart stage(StateFile file, PartIdentities identities, int chunkBytes) throws IOException {
+        PartHasher hasher = file.needsDigest()
+                ? PartHasher.withDigest(chunkBytes)
+                : PartHasher.withIdentity(chunkBytes, identities.next());
+        boolean linked = stageLink(file);
+        try (DiskFile target = linked ? disk.open(FileNames.PART_STAGED) : disk.create(FileNames.PART_STAGED)) {
+            if (linked) {
+                hash(target, hasher, chunkBytes);
+            } else {
+                copy(file, target, hasher, chunkBytes);
+            }
             target.force(true);
         }
-        hold(part);
-        try {
-            disk.rename(staged, part.fileName());
-            // A rename has no effect if both names are hard links to the same file.
-            deleteIfPresent(staged);
-            clearDamage(part);
-            return part;
-        } catch (IOException | RuntimeException | Error e) {
-            release(part);
-            throw e;
-        }
+        return hasher.finish(file.name());
     }
 
-    private static PartHasher hash(DiskFile file, int chunkBytes) throws IOException {
-        PartHasher hasher = new PartHasher(chunkBytes);
+    /** Frees the temporary name, and returns whether the file could be linked to it. */
+    private boolean stageLink(StateFile file) throws IOException {
+        deleteIfPresent(FileNames.PART_STAGED);
+        Path path = file.path().orElse(null);
+        return path != null && disk.link(path, FileNames.PART_STAGED);
+    }
+
+    private static void hash(DiskFile file, PartHasher hasher, int chunkBytes) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(chunkBytes);
         long size = file.size();
         for (long at = 0; at < size; at += chunkBytes) {
@@ -129,11 +177,9 @@ public final class PartStore {
             file.read(chunk, at);
             hasher.add(chunk.flip());
         }
-        return hasher;
     }
 
-    private static PartHasher copy(StateFile file, DiskFile target, int chunkBytes) throws IOException {
-        PartHasher hasher = new PartHasher(chunkBytes);
+    private static void copy(StateFile file, DiskFile target, PartHasher hasher, int chunkBytes) throws IOException {
         try (InputStream in = file.open()) {
             long at = 0;
             for (byte[] chunk = in.readNBytes(chunkBytes); chunk.length > 0; chunk = in.readNBytes(chunkBytes)) {
@@ -142,7 +188,6 @@ public final class PartStore {
                 at += chunk.length;
             }
         }
-        return hasher;
     }
 
     private void deleteIfPresent(String name) throws IOException {
@@ -151,9 +196,11 @@ public final class PartStore {
         }
     }
 
-    /** Gives a complete and durable file from another node its final name. */
+    /** Gives a complete and durable file its final name. */
     void adopt(String staged, SnapshotPart part) throws IOException {
         disk.rename(staged, part.fileName());
+        // A rename has no effect if both names are hard links to the same file.
+        deleteIfPresent(staged);
         clearDamage(part);
     }
 

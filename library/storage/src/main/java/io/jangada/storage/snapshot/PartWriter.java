@@ -17,7 +17,6 @@ final class PartWriter implements Closeable {
 
     private final DiskFile file;
     private final SnapshotPart part;
-    private final PartHasher hasher;
     private final ByteBuffer chunk;
     private int chunks;
     private long unsynced;
@@ -31,7 +30,6 @@ final class PartWriter implements Closeable {
     PartWriter(Disk disk, String name, SnapshotPart part) throws IOException {
         boolean exists = disk.list().contains(name);
         this.part = part;
-        this.hasher = new PartHasher(part.chunkBytes());
         this.chunk = disk.allocate(part.chunkBytes());
         this.file = exists ? disk.open(name) : disk.create(name);
         if (exists) {
@@ -98,7 +96,6 @@ final class PartWriter implements Closeable {
     }
 
     private void writeChunk() throws IOException {
-        hasher.add(chunk);
         unsynced += chunk.remaining();
         file.write(chunk, part.positionOf(chunks));
         chunks++;
@@ -108,16 +105,8 @@ final class PartWriter implements Closeable {
         }
     }
 
-    /**
-     * Makes the complete file durable.
-     *
-     * @throws SnapshotFormatException if its digest does not match the manifest
-     */
+    /** Makes the complete file durable. */
     void finish() throws IOException {
-        if (!hasher.finish(part.name()).digest().equals(part.digest())) {
-            throw new SnapshotFormatException(
-                    0, "the digest of the file " + part.name() + " does not match the manifest");
-        }
         file.force(true);
     }
 

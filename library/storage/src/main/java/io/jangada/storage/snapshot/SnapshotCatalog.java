@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,6 +137,21 @@ public final class SnapshotCatalog {
             }
         }
         return names;
+    }
+
+    /** Returns the state files of all snapshots by their names in the state, those of newer snapshots first. */
+    synchronized Map<String, Set<SnapshotPart>> partsByName() {
+        Map<String, Set<SnapshotPart>> parts = new HashMap<>();
+        for (int number = snapshots.size() - 1; number >= 0; number--) {
+            Manifest manifest = snapshots.get(number).manifest();
+            if (manifest != null) {
+                for (SnapshotPart part : manifest.parts()) {
+                    parts.computeIfAbsent(part.name(), name -> new LinkedHashSet<>())
+                            .add(part);
+                }
+            }
+        }
+        return parts;
     }
 
     /** Returns this snapshot, or null if it does not exist. It remains until {@link #release}. */

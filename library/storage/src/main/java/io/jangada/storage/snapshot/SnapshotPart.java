@@ -6,26 +6,26 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A state file of a snapshot: its name in the state, and the digest and checksums of its content. In the log folder,
- * the file is named after its digest.
+ * A state file of a snapshot: its name in the state, its identity and the checksums of its content. In the log folder,
+ * the file is named after its identity.
  */
 final class SnapshotPart {
     private final String name;
     private final long sizeBytes;
-    private final String digest;
+    private final String identity;
     private final int chunkBytes;
     private final int[] checksums;
 
     /**
      * Creates a description.
      *
-     * @param digest the SHA-256 of the content in hexadecimal digits
+     * @param identity 64 hexadecimal digits: the SHA-256 of the content, or one of the {@link PartIdentities}
      * @param checksums the CRC-32C of each chunk; the array is not copied
      */
-    SnapshotPart(String name, long sizeBytes, String digest, int chunkBytes, int[] checksums) {
+    SnapshotPart(String name, long sizeBytes, String identity, int chunkBytes, int[] checksums) {
         this.name = name;
         this.sizeBytes = sizeBytes;
-        this.digest = digest;
+        this.identity = identity;
         this.chunkBytes = chunkBytes;
         this.checksums = checksums;
     }
@@ -38,8 +38,8 @@ final class SnapshotPart {
         return sizeBytes;
     }
 
-    String digest() {
-        return digest;
+    String identity() {
+        return identity;
     }
 
     int chunkBytes() {
@@ -48,7 +48,7 @@ final class SnapshotPart {
 
     /** Returns the name of the file in the log folder. */
     String fileName() {
-        return FileNames.part(digest);
+        return FileNames.part(identity);
     }
 
     int chunks() {
@@ -88,18 +88,18 @@ final class SnapshotPart {
         return other instanceof SnapshotPart that
                 && name.equals(that.name)
                 && sizeBytes == that.sizeBytes
-                && digest.equals(that.digest)
+                && identity.equals(that.identity)
                 && chunkBytes == that.chunkBytes
                 && Arrays.equals(checksums, that.checksums);
     }
 
     @Override
     public int hashCode() {
-        return name.hashCode() * 31 + digest.hashCode();
+        return name.hashCode() * 31 + identity.hashCode();
     }
 
     @Override
     public String toString() {
-        return name + " (" + sizeBytes + " bytes, " + digest + ")";
+        return name + " (" + sizeBytes + " bytes, " + identity + ")";
     }
 }

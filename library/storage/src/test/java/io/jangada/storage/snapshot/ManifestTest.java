@@ -15,7 +15,7 @@ class ManifestTest {
     private static final int CHUNK_BYTES = 1_000;
 
     private static SnapshotPart part(String name, int bytes) {
-        PartHasher hasher = new PartHasher(CHUNK_BYTES);
+        PartHasher hasher = PartHasher.withDigest(CHUNK_BYTES);
         for (int at = 0; at < bytes; at += CHUNK_BYTES) {
             hasher.add(ByteBuffer.allocate(Math.min(CHUNK_BYTES, bytes - at)));
         }
@@ -34,7 +34,7 @@ class ManifestTest {
                 bad[random.nextInt(bad.length)] = (byte) random.nextInt();
             }
             try {
-                // Any digest and checksum is possible, but sizes and names must be valid.
+                // Any identity and checksum is possible, but sizes and names must be valid.
                 Manifest manifest = Manifest.decode(bad);
                 assertThat(manifest.contentBytes()).isGreaterThanOrEqualTo(bad.length);
                 assertThat(manifest.parts()).allMatch(part -> part.name().matches("[A-Za-z0-9_-][A-Za-z0-9._-]*"));

@@ -154,6 +154,39 @@ class SnapshotFormatTest {
         Files.delete(state);
     }
 
+    /** The bytes are those that the released versions write. */
+    @Test
+    void aFileOfAReleasedSnapshotKeepsItsDigest() throws IOException {
+        String name = "000000000000000a-0000000000000003-" + FILES_FINGERPRINT + ".snapshot";
+        Files.write(folder.resolve(name), HexFormat.of().parseHex(FILES));
+        Path part = Files.write(folder.resolve(FILES_DIGEST + ".part"), bytes());
+        Path state = Files.createLink(folder.resolveSibling("state-0x77"), part);
+        try (SnapshotFiles snapshots = open()) {
+            SnapshotMeta released = snapshots.newest().orElseThrow();
+            assertThat(takeWithoutDigest(snapshots, state).fingerprint()).isEqualTo(released.fingerprint());
+        }
+    }
+
+    @Test
+    void writesTheBytesOfAnAssignedIdentity() throws IOException {
+        String identity = "00000000" + "00000000" + "000000000000001a" + "000000000000000b" + "0000000000000077";
+        try (SnapshotFiles snapshots = open()) {
+            SnapshotMeta meta = takeWithoutDigest(snapshots, Files.write(folder.resolveSibling("a"), bytes()));
+            assertThat(HexFormat.of().formatHex(snapshots.read(meta, 0, meta.manifestBytes())))
+                    .isEqualTo("4a4d414e000000010000004000000001" + "0161" + "0000000000000046" + identity
+                            + "fb6d36ebaaf3b0d7");
+        }
+        assertThat(folder.resolve(identity + ".part")).hasBinaryContent(bytes());
+    }
+
+    private static SnapshotMeta takeWithoutDigest(SnapshotFiles snapshots, Path file) throws IOException {
+        return snapshots.take(
+                11,
+                3,
+                META.membership(),
+                new FilesState(List.of(StateFile.at(file).withoutDigest())));
+    }
+
     private record FilesState(List<StateFile> files) implements StateSnapshot {
         @Override
         public void writeTo(OutputStream out) {

@@ -215,7 +215,7 @@ record SnapshotChecks(StoreFixture<? extends SnapshotStore> fixture) {
                     Map.of("same", content(1, STATE_BYTES), "changed", content(index, 500), "empty", new byte[0]);
             Path onDisk = Files.write(scope.newFolder().resolve("same"), content(1, STATE_BYTES));
             List<StateFile> files = List.of(
-                    StateFile.of("changed", content(index, 500)),
+                    StateFile.of("changed", content(index, 500)).withoutDigest(),
                     StateFile.of("empty", new byte[0]),
                     StateFile.at(onDisk));
             SnapshotMeta taken = leader.get().take(index, TERM, MEMBERS, new FileState(files));

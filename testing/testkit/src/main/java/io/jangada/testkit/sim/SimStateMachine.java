@@ -168,7 +168,7 @@ sealed class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public Optional<StateSnapshot> snapshot() {
-        return Optional.of(new Held(encode(), ballastBytes, !alwaysWhole && lastIndex % 2 == 0));
+        return Optional.of(new Held(encode(), ballastBytes, !alwaysWhole && lastIndex % 2 == 0, lastIndex % 8 == 0));
     }
 
     /** A snapshot that has one stream or two files. The second file never changes. */
@@ -176,21 +176,24 @@ sealed class SimStateMachine implements StateMachine<Long> {
         private final byte[] bytes;
         private final int ballastBytes;
         private final boolean inFiles;
+        private final boolean withDigests;
 
-        Held(byte[] bytes, int ballastBytes, boolean inFiles) {
+        Held(byte[] bytes, int ballastBytes, boolean inFiles, boolean withDigests) {
             this.bytes = bytes;
             this.ballastBytes = ballastBytes;
             this.inFiles = inFiles;
+            this.withDigests = withDigests;
         }
 
         @Override
         public List<StateFile> files() {
             int state = bytes.length - ballastBytes;
-            return inFiles
-                    ? List.of(
-                            StateFile.of("state", Arrays.copyOf(bytes, state)),
-                            StateFile.of("ballast", Arrays.copyOfRange(bytes, state, bytes.length)))
-                    : List.of();
+            return inFiles ? List.of(file("state", 0, state), file("ballast", state, bytes.length)) : List.of();
+        }
+
+        private StateFile file(String name, int from, int to) {
+            StateFile file = StateFile.of(name, Arrays.copyOfRange(bytes, from, to));
+            return withDigests ? file : file.withoutDigest();
         }
 
         @Override

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A snapshot state with this content, as one stream or as several files, one of them empty. */
+/**
+ * A snapshot state with this content, as one stream or as several files, one of them empty. Some of the files need no
+ * digest.
+ */
 final class SplitState implements StateSnapshot {
     private static final int[] FILE_BYTES = {300, 0, 700, 64};
 
@@ -52,7 +55,8 @@ final class SplitState implements StateSnapshot {
         List<StateFile> files = new ArrayList<>();
         for (int from = 0; inFiles && (from < content.length || files.isEmpty()); ) {
             int to = Math.min(content.length, from + FILE_BYTES[files.size() % FILE_BYTES.length]);
-            files.add(StateFile.of("file-" + files.size(), Arrays.copyOfRange(content, from, to)));
+            StateFile file = StateFile.of("file-" + files.size(), Arrays.copyOfRange(content, from, to));
+            files.add((files.size() + content.length) % 3 == 0 ? file : file.withoutDigest());
             from = to;
         }
         return files;

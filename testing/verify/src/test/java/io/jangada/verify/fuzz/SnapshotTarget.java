@@ -49,6 +49,8 @@ final class SnapshotTarget implements FuzzTarget {
     private static final MembershipAt MEMBERS = new MembershipAt(3, Samples.MEMBERSHIP);
     private static final int MIN_STORED_HEADER_BYTES = 92;
     private static final int MIN_EXPORTED_HEADER_BYTES = 68;
+    /** The offset in a manifest of the identity of the first file, if its name has one letter. */
+    private static final int FIRST_IDENTITY_AT = 26;
 
     private record State(List<StateFile> files) implements StateSnapshot {
         @Override
@@ -64,7 +66,8 @@ final class SnapshotTarget implements FuzzTarget {
     public List<byte[]> startInputs() throws IOException {
         List<byte[]> inputs = new ArrayList<>();
         List<StateFile> files = List.of(StateFile.of("a", new byte[70]), StateFile.of("empty", new byte[0]));
-        for (State state : List.of(new State(List.of()), new State(files))) {
+        List<StateFile> withoutDigest = List.of(files.get(0).withoutDigest(), files.get(1));
+        for (State state : List.of(new State(List.of()), new State(files), new State(withoutDigest))) {
             Disk disk = new MemoryDisk();
             try (SegmentedLog log = SegmentedLog.open(disk, OWNER, LOG_OPTIONS);
                     SnapshotFiles store = SnapshotFiles.open(log, OPTIONS)) {
@@ -145,6 +148,10 @@ final class SnapshotTarget implements FuzzTarget {
                 byte[] digest = MessageDigest.getInstance("SHA-256").digest(part.bytes());
                 String name = complete ? FileNames.part(HexFormat.of().formatHex(digest)) : FileNames.PART_INCOMING;
                 Samples.write(disk, name, part.bytes());
+            }
+            if (complete && !parts.isEmpty() && content.length >= FIRST_IDENTITY_AT + 32) {
+                String identity = HexFormat.of().formatHex(content, FIRST_IDENTITY_AT, FIRST_IDENTITY_AT + 32);
+                Samples.write(disk, FileNames.part(identity), parts.get(0).bytes());
             }
             // A damaged snapshot never prevents a start.
             try (SnapshotFiles store = SnapshotFiles.open(log, OPTIONS)) {
