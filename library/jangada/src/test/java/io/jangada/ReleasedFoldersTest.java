@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -62,6 +63,7 @@ class ReleasedFoldersTest {
     void aGroupContinuesAndKeepsItsCommitIndexFromThenOn() throws IOException {
         try (RaftNode<String> one = start(1, new Lines());
                 RaftNode<String> two = start(2, new Lines())) {
+            StableLeader.await(List.of(one, two));
             assertThat(one.propose("next".getBytes(StandardCharsets.UTF_8)).join())
                     .isEqualTo("3");
             two.readBarrier().join();

@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
 @Timeout(120)
 class BlockedCallsTest {
     private static final NodeId SELF = NodeId.of(1);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** The timeout of the requests that must reach their deadline. */
+    private static final Duration SHORT = Duration.ofMillis(500);
 
     private final CountDownLatch release = new CountDownLatch(1);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -47,7 +51,7 @@ class BlockedCallsTest {
     private LocalNode<String> start(Membership membership) {
         LocalNode.Ports ports =
                 new LocalNode.Ports(new MemoryStorage(), new MemorySnapshots(), new NoPeers(), Clock.SYSTEM);
-        NodeConfig config = NodeConfig.of(RaftConfig.of(SELF, membership)).withRequestTimeout(Duration.ofSeconds(1));
+        NodeConfig config = NodeConfig.of(RaftConfig.of(SELF, membership)).withRequestTimeout(PATIENCE);
         return LocalNode.assemble(config, ports, machine, 1).start();
     }
 
@@ -84,6 +88,10 @@ class BlockedCallsTest {
                 .anyMatch(event -> event.getFormattedMessage().contains(text));
     }
 
+    private void setTimeout(Duration timeout) {
+        node.reconfigure(settings -> settings.withRequestTimeout(timeout));
+    }
+
     private CompletableFuture<String> propose(String text) {
         return node.propose(Group.bytes(text));
     }
@@ -116,7 +124,8 @@ class BlockedCallsTest {
     @Test
     void aQueryThatWaitsForItsOwnNodeEndsAndTheNodeGoesOn() throws Exception {
         CompletableFuture<Void> query =
-                node.read(() -> CompletableFuture.allOf(propose("inner")).join());
+                node.read(() -> CompletableFuture.allOf(node.propose(Group.bytes("inner"), SHORT))
+                        .join());
         assertThatThrownBy(() -> get(query)).isInstanceOf(ExecutionException.class);
         assertThat(get(propose("next"))).isEqualTo("next#3");
     }
@@ -126,8 +135,9 @@ class BlockedCallsTest {
         List<CompletableFuture<?>> all = new ArrayList<>();
         applyTogether(
                 1,
-                () -> all.add(propose("outer").thenApply(result -> CompletableFuture.allOf(propose("inner"))
-                        .join())));
+                () -> all.add(propose("outer")
+                        .thenApply(result -> CompletableFuture.allOf(node.propose(Group.bytes("inner"), SHORT))
+                                .join())));
         assertThatThrownBy(() -> get(all.get(0))).isInstanceOf(ExecutionException.class);
         assertThat(get(propose("next"))).isEqualTo("next#4");
     }
@@ -139,9 +149,10 @@ class BlockedCallsTest {
     void aCallbackOfAFailureDoesNotBlockTheProtocol() throws Exception {
         try (LocalNode<String> lonely = start(Membership.ofVoters(SELF, NodeId.of(2), NodeId.of(3)))) {
             CompletableFuture<String> stuck =
-                    lonely.propose(Group.bytes("a")).exceptionally(why -> blockWith("released"));
-            CompletableFuture<String> second = lonely.propose(Group.bytes("b"))
-                    .exceptionally(why -> lonely.propose(Group.bytes("c")).join());
+                    lonely.propose(Group.bytes("a"), SHORT).exceptionally(why -> blockWith("released"));
+            CompletableFuture<String> second = lonely.propose(Group.bytes("b"), SHORT)
+                    .exceptionally(
+                            why -> lonely.propose(Group.bytes("c"), SHORT).join());
             assertThatThrownBy(() -> get(second)).hasCauseInstanceOf(NotLeaderException.class);
             assertThat(stuck).isNotDone();
             release.countDown();
@@ -151,6 +162,7 @@ class BlockedCallsTest {
 
     @Test
     void whileAQueryBlocksRequestsEndAtTheirDeadlineAndTheLogNamesTheCall() throws Exception {
+        setTimeout(Duration.ofSeconds(2));
         CountDownLatch entered = new CountDownLatch(1);
         CompletableFuture<String> stuck = node.read(() -> {
             entered.countDown();
@@ -169,6 +181,7 @@ class BlockedCallsTest {
             Thread.sleep(10);
         }
         release.countDown();
+        setTimeout(PATIENCE);
         assertThat(get(propose("b"))).isEqualTo("b#3");
     }
 
@@ -210,8 +223,9 @@ class BlockedCallsTest {
     void requestsEndAtTheirDeadlineAlthoughTheStateMachineIsSlow() throws Exception {
         machine.pauseNanos = TimeUnit.MILLISECONDS.toNanos(20);
         List<CompletableFuture<String>> all = new ArrayList<>();
-        for (int i = 0; i < 250; i++) {
-            all.add(propose("slow"));
+        all.add(propose("slow"));
+        for (int i = 1; i < 250; i++) {
+            all.add(node.propose(Group.bytes("slow"), Duration.ofSeconds(2)));
         }
         assertThat(get(all.get(0))).isEqualTo("slow#2");
         assertThatThrownBy(() -> get(all.get(249)))

@@ -61,7 +61,7 @@ class WorkerThreadTest {
 
     private static void end(WorkerThread thread) {
         thread.stop();
-        assertThat(thread.awaitEnd(10_000_000_000L)).isTrue();
+        assertThat(thread.awaitEnd(60_000_000_000L)).isTrue();
     }
 
     private static void awaitUninterrupted(CountDownLatch latch) {

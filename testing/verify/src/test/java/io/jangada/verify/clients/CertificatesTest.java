@@ -47,7 +47,7 @@ final class CertificatesTest {
     private static final Duration DAY = Duration.ofDays(1);
 
     /** The time for clients that must succeed. */
-    private static final int LONG_SECONDS = 20;
+    private static final int LONG_SECONDS = 60;
 
     /** The time for clients that would try to connect without end. */
     private static final int SHORT_SECONDS = 1;

@@ -16,22 +16,22 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs every scenario of the Raft labs in virtual time. */
 @Execution(ExecutionMode.CONCURRENT)
 class RaftLabTest {
-    private static final int SEEDS = 3;
+    /** The run of each scenario with seed 1. Several tests check it. */
+    private static final Map<String, LabRun> RUNS = new ConcurrentHashMap<>();
 
-    /** The runs of each scenario with the seeds from 1 on. Several tests check them. */
-    private static final Map<String, List<LabRun>> RUNS = new ConcurrentHashMap<>();
-
-    private static List<LabRun> runs(Scenario scenario) {
-        return RUNS.computeIfAbsent(scenario.name(), name -> run(scenario, SEEDS));
+    private static LabRun firstRun(Scenario scenario) {
+        return RUNS.computeIfAbsent(scenario.name(), name -> LabRun.of(scenario, LabMode.VIRTUAL, 1, Trace.NONE));
     }
 
     private static List<LabRun> run(Scenario scenario, int seeds) {
@@ -59,14 +59,13 @@ class RaftLabTest {
     @ParameterizedTest
     @MethodSource("scenarios")
     void passesInVirtualTime(Scenario scenario) {
-        for (LabRun run : runs(scenario)) {
-            assertThat(run.failure()).as("seed %d", run.seed()).isEmpty();
-            assertThat(run.outcome().rpcs()).isPositive();
-        }
+        assertThat(firstRun(scenario).failure()).isEmpty();
+        assertThat(firstRun(scenario).outcome().rpcs()).isPositive();
     }
 
     /** The number of calls depends on how many commands are committed before the next one starts. */
     @Test
+    @Tag("slow")
     void theLimitsForCallsHoldWithManySeeds() {
         Scenario count = scenarios()
                 .filter(each -> each.name().equals("Count"))
@@ -78,23 +77,23 @@ class RaftLabTest {
     }
 
     /** The course allows six minutes, of which about 200 s are prescribed waits. Measured in virtual time. */
-    @Test
-    void togetherTheyTakeLessThanSixMinutes() {
-        for (int i = 0; i < SEEDS; i++) {
-            int run = i;
-            assertThat(scenarios()
-                            .mapToDouble(scenario -> runs(scenario).get(run).seconds())
-                            .sum())
-                    .as("seed %d", run + 1)
-                    .isBetween(200.0, 360.0);
-        }
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    @Tag("slow")
+    void togetherTheyPassInLessThanSixMinutes(long seed) {
+        List<LabRun> runs = scenarios()
+                .map(scenario -> LabRun.of(scenario, LabMode.VIRTUAL, seed, Trace.NONE))
+                .toList();
+        assertThat(runs).allSatisfy(run -> assertThat(run.failure()).isEmpty());
+        assertThat(runs.stream().mapToDouble(LabRun::seconds).sum()).isBetween(200.0, 360.0);
     }
 
     /** So a trace that is recorded after a failure shows the failed run. */
     @ParameterizedTest
     @MethodSource("scenarios")
+    @Tag("slow")
     void isTheSameWithTheSameSeedWithAndWithoutATrace(Scenario scenario) {
-        LabRun once = runs(scenario).get(0);
+        LabRun once = firstRun(scenario);
         CountingTrace trace = new CountingTrace();
         LabRun again = LabRun.of(scenario, LabMode.VIRTUAL, once.seed(), trace);
         assertThat(again.outcome()).isEqualTo(once.outcome());
