@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example as three processes, one of which is killed and started again. */
 @Timeout(120)
+@Tag("slow")
 final class ProgramsTest {
     private final Path folder;
 
@@ -29,7 +30,6 @@ final class ProgramsTest {
     }
 
     @Test
-    @Tag("slow")
     void sessionCounterAddsEachNumberOnceWhenALeaderFails() throws Exception {
         try (ExampleGroup group = new ExampleGroup(SessionCounter.class, folder)) {
             int sum = 0;
@@ -49,7 +49,6 @@ final class ProgramsTest {
     }
 
     @Test
-    @Tag("slow")
     void replicatedMap() throws Exception {
         try (ExampleGroup group = new ExampleGroup(ReplicatedMap.class, folder)) {
             assertThat(group.type(1, "color=red")).isEmpty();
@@ -63,7 +62,6 @@ final class ProgramsTest {
     }
 
     @Test
-    @Tag("slow")
     void replicatedFiles() throws Exception {
         try (ExampleGroup group = new ExampleGroup(ReplicatedFiles.class, folder)) {
             assertThat(group.type(1, "notes.txt=first")).isEqualTo("written");

@@ -26,10 +26,17 @@ final class LoadTest {
 
     @Test
     void closedLoopSendsNothingDuringAStall() throws InterruptedException {
-        Load.Result result = Load.closed(1, 16, 1).run(stallOnce());
+        AtomicInteger open = new AtomicInteger();
+        AtomicInteger mostOpen = new AtomicInteger();
+        Function<byte[], CompletableFuture<?>> target = stallOnce();
+
+        Load.Result result = Load.closed(1, 16, 1).run(command -> {
+            mostOpen.accumulateAndGet(open.incrementAndGet(), Math::max);
+            return target.apply(command).thenRun(open::decrementAndGet);
+        });
 
         assertThat(result.longest()).isGreaterThanOrEqualTo(STALL_MILLIS * 990.0);
-        assertThat(result.p99()).isLessThan(STALL_MILLIS * 500.0);
+        assertThat(mostOpen).hasValue(1);
     }
 
     @Test
@@ -78,12 +85,12 @@ final class LoadTest {
         assertThat(Load.Result.of(result.toString())).isEqualTo(result);
     }
 
-    /** Returns a target that answers at once, except for the 100th command. */
+    /** Returns a target that answers at once, except for the first command. */
     private static Function<byte[], CompletableFuture<?>> stallOnce() {
         AtomicInteger commands = new AtomicInteger();
         return command -> {
             CompletableFuture<Void> answer = new CompletableFuture<>();
-            if (commands.incrementAndGet() == 100) {
+            if (commands.incrementAndGet() == 1) {
                 answer.completeOnTimeout(null, STALL_MILLIS, TimeUnit.MILLISECONDS);
             } else {
                 answer.completeOnTimeout(null, 100, TimeUnit.MICROSECONDS);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class EngineContractTest {
 
     /** The open snapshots exhaust the small pools, so batches also go directly to the database. */
     @Test
+    @Tag("slow")
     void diskIsTheSameWithLittleMemory(@TempDir Path folder) throws IOException {
         for (int seed = 0; seed < (Boolean.getBoolean("jangada.long") ? 240 : 12); seed++) {
             ChunkPool pool = new ChunkPool(seed % 4 == 3 ? 12 : 1_024, 2 * (seed % 12));

@@ -50,6 +50,13 @@ final class CrashLoopTest {
 
     @Test
     @Timeout(value = 300, unit = TimeUnit.SECONDS)
+    void aCrashOfAllNodes() throws IOException {
+        run(1);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(value = 600, unit = TimeUnit.SECONDS)
     void oneCrashOfEachKind() throws IOException {
         run(4);
     }
@@ -71,10 +78,10 @@ final class CrashLoopTest {
                     load.beginRound(round);
                     awaitChanges(cluster, load);
                     switch (round % 4) {
-                        case 0 -> killLeader(cluster, channels, random);
+                        case 0 -> killSeveral(cluster, channels, 3, random);
                         case 1 -> killSeveral(cluster, channels, 2, random);
                         case 2 -> damageOne(cluster, channels, load, random);
-                        default -> killSeveral(cluster, channels, 3, random);
+                        default -> killLeader(cluster, channels, random);
                     }
                 }
                 awaitChanges(cluster, load);
@@ -182,7 +189,9 @@ final class CrashLoopTest {
 
     private static String distribution(List<Duration> times) {
         List<Long> sorted = times.stream().map(Duration::toMillis).sorted().toList();
-        return "median " + sorted.get(sorted.size() / 2) + " ms, least " + sorted.get(0) + " ms, most "
-                + sorted.get(sorted.size() - 1) + " ms";
+        return sorted.isEmpty()
+                ? "none"
+                : "median " + sorted.get(sorted.size() / 2) + " ms, least " + sorted.get(0) + " ms, most "
+                        + sorted.get(sorted.size() - 1) + " ms";
     }
 }

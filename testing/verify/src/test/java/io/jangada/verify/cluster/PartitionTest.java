@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class PartitionTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     /** The limit for requests to a disconnected node, short because they get no answer. */
@@ -94,7 +95,6 @@ final class PartitionTest {
     }
 
     @Test
-    @Tag("slow")
     void historiesThroughAPartitionAreLinearizable() {
         HistoryRecorder<Op, Answer> recorder = new HistoryRecorder<>(System::nanoTime);
         try (Workload load = Workload.start(channels, recorder, 8, SHORT)) {

@@ -1,6 +1,8 @@
 package io.jangada.verify.library;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.jangada.verify.SourceTree;
 import java.lang.reflect.Constructor;
@@ -77,7 +79,12 @@ final class PublicApi {
      * members from these.
      */
     private void addGeneratedPackage(String name) {
-        for (JavaClass each : new ClassFileImporter().importPackages(name)) {
+        // Reading the classes of gRPC and Protobuf too would take seconds.
+        JavaClasses generated = ArchConfiguration.withThreadLocalScope(configuration -> {
+            configuration.setResolveMissingDependenciesFromClassPath(false);
+            return new ClassFileImporter().importPackages(name);
+        });
+        for (JavaClass each : generated) {
             Class<?> type = load(each.getName());
             if (type.isInterface()) {
                 members(new Method[0], type.getDeclaredMethods()).forEach(method -> add(type, signature(method)));
