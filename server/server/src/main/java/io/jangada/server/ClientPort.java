@@ -7,7 +7,6 @@ import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.server.net.ClientEventLoops;
-import io.jangada.server.net.ClientLimits;
 import io.jangada.server.net.ClientTls;
 import io.jangada.server.net.GrpcServices;
 import io.jangada.server.net.HttpAddress;
@@ -67,12 +66,11 @@ public final class ClientPort implements AutoCloseable {
         List<HttpAddress> addresses = urls.stream()
                 .map(url -> new HttpAddress(
                         new InetSocketAddress(url.bareHost(), url.port()),
-                        tls == null || !url.secure() ? null : tls::addTo))
+                        tls == null || !url.secure() ? null : pipeline -> tls.addTo(pipeline, backend.budget())))
                 .toList();
         EventLoopGroup eventLoops = new ClientEventLoops(eventLoopCount(), "jangada-client");
         try {
-            HttpServer server =
-                    HttpServer.start(eventLoops, addresses, routes, ClientLimits.ofThisMachine(backend.budget()));
+            HttpServer server = HttpServer.start(eventLoops, addresses, routes, backend.budget());
             return new ClientPort(server, services, eventLoops, streams, tls);
         } catch (Throwable e) {
             eventLoops.shutdownGracefully();

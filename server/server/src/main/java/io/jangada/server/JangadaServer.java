@@ -33,6 +33,7 @@ import io.jangada.server.data.DataInMemory;
 import io.jangada.server.data.DataOnDisk;
 import io.jangada.server.data.ServerData;
 import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.Limit;
 import io.jangada.server.net.PortCheck;
 import io.jangada.server.observe.StatusLog;
 import io.jangada.transport.PeerTls;
@@ -56,12 +57,12 @@ public final class JangadaServer implements AutoCloseable {
     private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(1);
 
     private static final String CLIENT_PORT = "client port";
-    private static final int MAX_QUEUED_READS = 10_000;
 
     private final ServerConfig config;
     private final ServerEvents events;
     private final Deque<Part> parts = new ArrayDeque<>();
     private final AtomicBoolean disowned = new AtomicBoolean();
+    private final ClientBudget budget = ClientBudget.ofThisMachine();
     private int clientPort;
     private boolean closed;
 
@@ -208,11 +209,16 @@ public final class JangadaServer implements AutoCloseable {
         return clientPort;
     }
 
+    ClientBudget budget() {
+        return budget;
+    }
+
     private Backend backend(RaftNode<KvResponse> node, KeyValueStore store, ClusterView clusterView) {
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests =
                 new ClusterRequests<>(node, watch, config.limits().maxPendingRequests());
-        ReadPool readPool = new ReadPool(Math.max(2, Runtime.getRuntime().availableProcessors()), MAX_QUEUED_READS);
+        ReadPool readPool =
+                new ReadPool(Math.max(2, Runtime.getRuntime().availableProcessors()), Limit.READ_QUEUE.value());
         opened("read pool", readPool);
         return new Backend(
                 node,
@@ -224,13 +230,13 @@ public final class JangadaServer implements AutoCloseable {
                 readPool,
                 new AccessControl(store, tokens(), config.security().clients().identifiesUsers()),
                 config.limits(),
-                ClientBudget.ofThisMachine(),
+                budget,
                 config.timing());
     }
 
     private Tokens tokens() {
         try {
-            return Tokens.of(config.security().tokens());
+            return Tokens.of(config.security().tokens(), budget);
         } catch (IllegalArgumentException e) {
             throw new StartException("cannot use --auth-token: " + e.getMessage(), e);
         }

@@ -40,6 +40,7 @@ public final class TestMember implements AutoCloseable {
         become(9, members);
         LeaderWatch watch = new LeaderWatch(node);
         Duration second = Duration.ofSeconds(1);
+        ClientBudget budget = ClientBudget.ofThisMachine();
         backend = new Backend(
                 node,
                 store,
@@ -49,9 +50,9 @@ public final class TestMember implements AutoCloseable {
                 new ClusterRequests<>(node, watch, 100),
                 new MembershipRequests(node, watch),
                 new ReadPool(1, 1),
-                new AccessControl(store, Tokens.of(TokenSettings.simple(second)), true),
+                new AccessControl(store, Tokens.of(TokenSettings.simple(second), budget), true),
                 new ServerLimits(second, second, 1_000_000, 100, second, WebOrigins.NONE, quotaBytes),
-                ClientBudget.ofThisMachine(),
+                budget,
                 Timing.DEFAULT);
     }
 

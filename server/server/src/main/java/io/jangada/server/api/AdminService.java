@@ -29,6 +29,7 @@ import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
 import java.util.HashMap;
@@ -47,20 +48,22 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final ClusterView clusterView;
     private final MembershipRequests membership;
     private final EtcdHeaders headers;
-    private final CallLimits limits;
+    private final ServerLimits limits;
+    private final StoreReads reads;
 
-    AdminService(Backend backend, EtcdHeaders headers, CallLimits limits) {
+    AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits) {
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
         this.headers = headers;
         this.limits = limits;
+        this.reads = new StoreReads(backend.readPool());
     }
 
     @Override
     public void state(StateRequest request, StreamObserver<StateResponse> observer) {
         UnaryCall<StateResponse> call = UnaryCall.begin("state", observer, limits);
-        call.reply(this::state);
+        reads.sendNow(call, StoreReads.whole(this::state));
     }
 
     private StateResponse state() {
@@ -109,7 +112,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             CompletableFuture<MembershipAt> done = adds
                     ? membership.add(subject, plan, call.deadlineNanos(), call.eventLoop())
                     : membership.change(plan, call.deadlineNanos(), call.eventLoop());
-            call.replyAfter(explained(done), now -> ChangeResponse.newBuilder()
+            reads.sendAfterChange(call, explained(done), now -> ChangeResponse.newBuilder()
                     .setHeader(headers.at(0))
                     .setId(subject.value())
                     .setMembership(describe(now))

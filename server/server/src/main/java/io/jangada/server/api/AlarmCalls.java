@@ -11,6 +11,7 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ActiveAlarms;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Lists, raises and disarms alarms for clients. */
@@ -27,8 +28,8 @@ final class AlarmCalls {
         this.access = access;
     }
 
-    /** Executes the request and returns the alarms that it has listed, raised or disarmed. */
-    CompletableFuture<List<AlarmMember>> execute(AlarmRequest request, UnaryCall<?> call) {
+    /** Executes the request. The result builds the list of the alarms that it has selected, raised or disarmed. */
+    CompletableFuture<Supplier<List<AlarmMember>>> execute(AlarmRequest request, UnaryCall<?> call) {
         if (request.getAlarm() == AlarmType.UNRECOGNIZED) {
             throw new UnknownEnumValueException("alarm", request.getAlarmValue());
         }
@@ -36,24 +37,24 @@ final class AlarmCalls {
             access.requireRoot(call.caller());
         }
         return switch (request.getAction()) {
-            case GET -> CompletableFuture.completedFuture(selected(alarms.all(), request));
+            case GET -> CompletableFuture.completedFuture(() -> selected(alarms.all(), request));
             case ACTIVATE -> raise(request, call);
             case DEACTIVATE -> disarm(request, call);
             case UNRECOGNIZED -> throw new UnknownEnumValueException("alarm action", request.getActionValue());
         };
     }
 
-    private CompletableFuture<List<AlarmMember>> raise(AlarmRequest request, UnaryCall<?> call) {
+    private CompletableFuture<Supplier<List<AlarmMember>>> raise(AlarmRequest request, UnaryCall<?> call) {
         if (request.getAlarm() == AlarmType.NONE) {
-            return CompletableFuture.completedFuture(List.of());
+            return CompletableFuture.completedFuture(List::of);
         }
         Alarm.Type type = Alarm.Type.valueOf(request.getAlarm().name());
         Alarm alarm = new Alarm(request.getMemberID(), type, "");
-        return commands.propose(commands.raise(alarm), call).thenApply(raised -> List.of(encoded(alarm)));
+        return commands.propose(commands.raise(alarm), call).thenApply(raised -> () -> List.of(encoded(alarm)));
     }
 
     /** Disarms all matching alarms. Member 0 and type NONE match every alarm, which is not so in etcd. */
-    private CompletableFuture<List<AlarmMember>> disarm(AlarmRequest request, UnaryCall<?> call) {
+    private CompletableFuture<Supplier<List<AlarmMember>>> disarm(AlarmRequest request, UnaryCall<?> call) {
         return commands.readBarrier(call).thenCompose(index -> {
             List<Alarm> disarmed = store.alarms().stream()
                     .filter(alarm -> matches(alarm, request))
@@ -62,8 +63,8 @@ final class AlarmCalls {
                     .map(alarm -> commands.propose(new AlarmChangeRequest(false, alarm), call))
                     .toArray(CompletableFuture<?>[]::new);
             return CompletableFuture.allOf(changes)
-                    .thenApply(
-                            done -> disarmed.stream().map(AlarmCalls::encoded).toList());
+                    .thenApply(done ->
+                            () -> disarmed.stream().map(AlarmCalls::encoded).toList());
         });
     }
 

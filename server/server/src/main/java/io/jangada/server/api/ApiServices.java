@@ -14,7 +14,7 @@ import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerLimits;
-import io.jangada.server.net.GrpcLimits;
+import io.jangada.server.net.CallRules;
 import io.jangada.server.net.GrpcServices;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
@@ -52,7 +52,7 @@ public final class ApiServices implements GrpcServices.Source {
     private final Backend backend;
     private final OpenStreams streams;
     private final EtcdHeaders headers;
-    private final CallLimits calls;
+    private final ServerLimits calls;
     private final Commands commands;
     private final Map<String, ServerServiceDefinition> created = new HashMap<>();
     private @Nullable WaitingClients waiting;
@@ -60,20 +60,21 @@ public final class ApiServices implements GrpcServices.Source {
     public ApiServices(Backend backend, OpenStreams streams) {
         // Services are created for their first call, but a missing library must fail the start.
         Class<?> unused = KVGrpc.class;
-        ServerLimits limits = backend.limits();
         this.backend = backend;
         this.streams = streams;
         this.headers = new EtcdHeaders(backend.clusterView(), backend.node());
-        this.calls = new CallLimits(limits.requestTimeout(), limits.slowRequest());
+        this.calls = backend.limits();
         this.commands = new Commands(backend);
     }
 
     /** Returns the limits for calls. */
-    public static GrpcLimits limits(Backend backend) {
-        return new GrpcLimits(
+    public static CallRules limits(Backend backend) {
+        return new CallRules(
                 backend.limits().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES,
                 method -> requireUser(backend, method),
-                () -> backend.requests().pending() + backend.readPool().queued() > BUSY_REQUESTS,
+                () -> backend.requests().pending()
+                                + backend.readPool().small().getQueue().size()
+                        > BUSY_REQUESTS,
                 GrpcErrors::statusOf);
     }
 

@@ -50,11 +50,13 @@ import io.jangada.server.auth.FirstUserCheck;
 import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** The Auth service: users, roles, permissions and tokens. */
@@ -65,10 +67,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final Logins logins;
     private final EtcdHeaders headers;
     private final Commands commands;
-    private final CallLimits limits;
+    private final ServerLimits limits;
     private final StoreReads reads;
 
-    AuthService(Backend backend, EtcdHeaders headers, Commands commands, CallLimits limits) {
+    AuthService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
         this.access = backend.access();
         this.firstUser = new FirstUserCheck(backend.store(), backend.clusterView());
         this.passwords = new Passwords(backend.budget());
@@ -81,7 +83,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
-        UnaryCall<AuthenticateResponse> call = UnaryCall.begin("authenticate", observer, limits.forWaiting());
+        UnaryCall<AuthenticateResponse> call = UnaryCall.beginWaiting("authenticate", observer, limits);
         LoginConnection connection = LoginConnection.current();
         call.step(() -> {
             Passwords.requireShort(request.getName());
@@ -179,13 +181,13 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private <T extends MessageLite> void read(
             String name, StreamObserver<T> observer, BiFunction<AuthState, Caller, T> answer) {
         UnaryCall<T> call = UnaryCall.begin(name, observer, limits);
-        call.step(() ->
-                reads.sendAfter(commands.readBarrier(call), call, () -> answer.apply(access.state(), call.caller())));
+        Function<LongConsumer, T> query = StoreReads.whole(() -> answer.apply(access.state(), call.caller()));
+        call.step(() -> call.after(commands.readBarrier(call), index -> reads.send(call, query)));
     }
 
     @Override
     public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> observer) {
-        UnaryCall<AuthUserAddResponse> call = UnaryCall.begin("user add", observer, limits.forWaiting());
+        UnaryCall<AuthUserAddResponse> call = UnaryCall.beginWaiting("user add", observer, limits);
         call.step(() -> {
             access.requireRoot(call.caller());
             Passwords.requireShort(request.getName());
@@ -205,7 +207,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> observer) {
-        UnaryCall<AuthUserChangePasswordResponse> call = UnaryCall.begin("user passwd", observer, limits.forWaiting());
+        UnaryCall<AuthUserChangePasswordResponse> call = UnaryCall.beginWaiting("user passwd", observer, limits);
         call.step(() -> {
             access.requireRoot(call.caller());
             require(request.getHashedPassword().isEmpty(), ServerError.HASHED_PASSWORD);

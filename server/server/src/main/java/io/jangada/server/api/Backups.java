@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
 final class Backups {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
-    private static final int MOST_AT_ONCE = 2;
     private static final int BLOB_BYTES = 256 << 10;
     /** The connection is considered lost if the client reads nothing for this time. */
     private static final long STALL_NANOS = Duration.ofSeconds(60).toNanos();
@@ -39,7 +38,7 @@ final class Backups {
     private final KeyValueStore store;
     private final ClusterView clusterView;
     private final EtcdHeaders headers;
-    private final Semaphore free = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore free = new Semaphore(Limit.BACKUPS.value());
 
     Backups(KeyValueStore store, ClusterView clusterView, EtcdHeaders headers) {
         this.store = store;
@@ -52,7 +51,7 @@ final class Backups {
         if (!free.tryAcquire()) {
             IncomingCall.current().charge().refused(Limit.BACKUPS);
             observer.onError(new StatusRuntimeException(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: this"
-                    + " member already sends " + MOST_AT_ONCE
+                    + " member already sends " + Limit.BACKUPS.value()
                     + " backups, which is the limit. Wait until one has ended, or use another member")));
             return;
         }

@@ -22,6 +22,7 @@ import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ServerLimits;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -31,24 +32,28 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final ClusterRequests<KvResponse> requests;
     private final MembershipRequests membership;
     private final EtcdHeaders headers;
-    private final CallLimits limits;
+    private final ServerLimits limits;
+    private final StoreReads reads;
 
-    ClusterService(Backend backend, EtcdHeaders headers, CallLimits limits) {
+    ClusterService(Backend backend, EtcdHeaders headers, ServerLimits limits) {
         this.clusterView = backend.clusterView();
         this.requests = backend.requests();
         this.membership = backend.membership();
         this.headers = headers;
         this.limits = limits;
+        this.reads = new StoreReads(backend.readPool());
     }
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
         UnaryCall<MemberListResponse> call = UnaryCall.begin("member list", observer, limits);
         if (!request.getLinearizable()) {
-            call.reply(this::list);
+            reads.sendNow(call, StoreReads.whole(this::list));
             return;
         }
-        call.step(() -> call.replyAfter(requests.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> list()));
+        call.step(() -> call.after(
+                requests.readBarrier(call.deadlineNanos(), call.eventLoop()),
+                index -> reads.send(call, StoreReads.whole(this::list))));
     }
 
     private MemberListResponse list() {
@@ -72,7 +77,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             MembershipRequests.Plan plan = request.getIsLearner()
                     ? now -> MemberChanges.addLearner(now.membership(), id, address)
                     : now -> MemberChanges.addVoter(now.membership(), id, address);
-            call.replyAfter(
+            reads.sendAfterChange(
+                    call,
                     membership.add(id, plan, call.deadlineNanos(), call.eventLoop()),
                     now -> MemberAddResponse.newBuilder()
                             .setHeader(headers.at(0))
@@ -119,8 +125,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private <T extends MessageLite> void change(UnaryCall<T> call, MembershipRequests.Plan plan, Supplier<T> answer) {
-        call.step(() ->
-                call.replyAfter(membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
+        call.step(() -> reads.sendAfterChange(
+                call, membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
     }
 
     private List<Member> members() {

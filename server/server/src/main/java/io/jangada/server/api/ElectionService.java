@@ -25,12 +25,15 @@ import io.jangada.server.api.WaitingLine.Place;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The Election service: clients elect one of them, whose leadership ends with its lease. */
@@ -47,7 +50,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final Commands commands;
     private final WaitingLine line;
     private final WaitingClients waiting;
-    private final CallLimits limits;
+    private final ServerLimits limits;
     private final Executor reads;
     private final StoreReads responses;
     private final OpenStreams streams;
@@ -57,7 +60,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
             EtcdHeaders headers,
             Commands commands,
             WaitingClients waiting,
-            CallLimits limits,
+            ServerLimits limits,
             OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
@@ -73,7 +76,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> observer) {
-        UnaryCall<CampaignResponse> call = UnaryCall.begin("campaign", observer, limits.forWaiting());
+        UnaryCall<CampaignResponse> call = UnaryCall.beginWaiting("campaign", observer, limits);
         Bytes name = ByteStrings.of(request.getName());
         call.step(() -> call.replyAfter(
                 waiting.enter(name, request.getLease(), ByteStrings.of(request.getValue()), call),
@@ -140,13 +143,14 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         UnaryCall<LeaderResponse> call = UnaryCall.begin("leader", observer, limits);
         Bytes prefix = WaitingLine.prefix(ByteStrings.of(request.getName()));
-        call.step(() -> responses.sendAfter(commands.readBarrier(call), call, () -> {
+        Function<LongConsumer, LeaderResponse> query = StoreReads.whole(() -> {
             KeyValue first = access.read(call.caller(), all(prefix), () -> line.first(prefix));
             if (first == null) {
                 throw new ExplainedException(NO_LEADER);
             }
             return response(first);
-        }));
+        });
+        call.step(() -> call.after(commands.readBarrier(call), index -> responses.send(call, query)));
     }
 
     private static RangeRequest all(Bytes prefix) {

@@ -26,12 +26,13 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterRequests;
-import io.jangada.server.net.ResponseMeter;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * The KV service. Writes are proposed to the log. Reads use this node's store once it is recent enough.
@@ -53,10 +54,10 @@ final class KvService extends KVGrpc.KVImplBase {
     private final ResponseEncoder encoder;
     private final StoreReads reads;
     private final AccessControl access;
-    private final CallLimits limits;
+    private final ServerLimits limits;
     private final int maxRequestBytes;
 
-    KvService(Backend backend, EtcdHeaders headers, CallLimits limits) {
+    KvService(Backend backend, EtcdHeaders headers, ServerLimits limits) {
         this.requests = backend.requests();
         this.store = backend.store();
         this.headers = headers;
@@ -100,20 +101,17 @@ final class KvService extends KVGrpc.KVImplBase {
         call.step(() -> {
             io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
             RequestRules.check(range);
-            Function<ResponseMeter, RangeResponse> query =
+            Function<LongConsumer, RangeResponse> query =
                     meter -> access.read(call.caller(), range, () -> encoder.range(store.range(range, meter)));
             if (range.rangeEnd().isEmpty()) {
-                read(
-                        call,
-                        range.serializable(),
-                        () -> call.onEventLoop(() -> reads.readKey(call, query, answer -> call.reply(() -> answer))));
+                read(call, range.serializable(), () -> call.onEventLoop(() -> reads.sendNow(call, query)));
             } else if (range.isInKeyOrder() && call.canStream()) {
                 read(
                         call,
                         range.serializable(),
-                        () -> call.step(() -> reads.sendRange(call, query, () -> openScan(call, range), headers)));
+                        () -> reads.sendRange(call, query, () -> openScan(call, range), headers));
             } else {
-                read(call, range.serializable(), () -> readRange(call, query));
+                read(call, range.serializable(), () -> reads.send(call, query));
             }
         });
     }
@@ -131,7 +129,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 read(
                         call,
                         TxnRequests.isSerializable(txn),
-                        () -> readRange(
+                        () -> reads.send(
                                 call,
                                 meter -> access.read(
                                         call.caller(), txn, () -> encoder.txn(store.readOnlyTxn(txn, meter)))));
@@ -162,13 +160,9 @@ final class KvService extends KVGrpc.KVImplBase {
         }
         DeferredResponses.Hold hold = store.responses().hold();
         call.whenEnded(hold::close);
-        propose(call, request).whenComplete((outline, failure) -> {
-            if (failure == null) {
-                call.onEventLoop(() -> complete(call, hold, request, Commands.accepted(outline), encode));
-            } else {
-                call.fail(failure);
-            }
-        });
+        call.after(
+                propose(call, request),
+                outline -> call.onEventLoop(() -> complete(call, hold, request, Commands.accepted(outline), encode)));
     }
 
     private <T extends MessageLite> void complete(
@@ -181,13 +175,13 @@ final class KvService extends KVGrpc.KVImplBase {
             call.applied(outline.revision());
         }
         long keys = DeferredResponses.keysToRead(request, outline);
-        Function<ResponseMeter, T> query = meter -> encode.apply(hold.complete(request, outline, meter));
+        Function<LongConsumer, T> query = meter -> encode.apply(hold.complete(request, outline, meter));
         if (keys == 0) {
             call.reply(() -> encode.apply(outline));
         } else if (keys <= MAX_KEYS_ON_EVENT_LOOP) {
-            reads.readKey(call, query, answer -> call.reply(() -> answer));
+            reads.sendNow(call, query);
         } else {
-            readRange(call, query);
+            reads.send(call, query);
         }
     }
 
@@ -224,32 +218,18 @@ final class KvService extends KVGrpc.KVImplBase {
 
     private static <T extends MessageLite> void replyAfter(
             UnaryCall<T> call, CompletableFuture<KvResponse> done, Function<KvResponse, T> encode) {
-        done.whenComplete((answer, failure) -> {
-            if (failure == null) {
-                call.executed();
-                call.reply(() -> encode.apply(Commands.accepted(answer)));
-            } else {
-                call.fail(failure);
-            }
+        call.after(done, answer -> {
+            call.executed();
+            call.reply(() -> encode.apply(Commands.accepted(answer)));
         });
-    }
-
-    private <T extends MessageLite> void readRange(UnaryCall<T> call, Function<ResponseMeter, T> query) {
-        call.step(() -> reads.readRange(call, query, answer -> call.reply(() -> answer)));
     }
 
     /** Runs a read when the store is recent enough. */
     private void read(UnaryCall<?> call, boolean serializable, Runnable here) {
         if (serializable) {
             here.run();
-            return;
+        } else {
+            call.after(requests.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> here.run());
         }
-        requests.readBarrier(call.deadlineNanos(), call.eventLoop()).whenComplete((index, failure) -> {
-            if (failure == null) {
-                here.run();
-            } else {
-                call.fail(failure);
-            }
-        });
     }
 }

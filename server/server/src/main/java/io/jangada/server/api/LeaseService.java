@@ -23,14 +23,15 @@ import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget.Use;
-import io.jangada.server.net.ResponseMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,13 +43,13 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final AccessControl access;
     private final EtcdHeaders headers;
     private final Commands commands;
-    private final CallLimits limits;
+    private final ServerLimits limits;
     private final StoreReads reads;
     private final OpenStreams streams;
     /** Accepts all tasks, so that a flood of reads ends no lease. */
     private final Executor keyChecks;
 
-    LeaseService(Backend backend, EtcdHeaders headers, Commands commands, CallLimits limits, OpenStreams streams) {
+    LeaseService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits, OpenStreams streams) {
         this.store = backend.store();
         this.access = backend.access();
         this.headers = headers;
@@ -88,7 +89,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         read(call, meter -> timeToLive(request, call.caller(), meter));
     }
 
-    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request, Caller caller, ResponseMeter meter) {
+    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request, Caller caller, LongConsumer meter) {
         long id = request.getID();
         LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(headers.at(store.revision()))
@@ -125,19 +126,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     /** Replies with a linearizable read, which is not done on the event loop because it can be large. */
-    private <T extends MessageLite> void read(UnaryCall<T> call, Function<ResponseMeter, T> query) {
-        call.step(() -> {
-            commands.readBarrier(call).whenComplete((index, failure) -> {
-                if (failure == null) {
-                    call.step(() -> {
-                        access.requireUser(call.caller());
-                        reads.readRange(call, query, answer -> call.reply(() -> answer));
-                    });
-                } else {
-                    call.fail(failure);
-                }
-            });
-        });
+    private <T extends MessageLite> void read(UnaryCall<T> call, Function<LongConsumer, T> query) {
+        call.step(() -> call.after(commands.readBarrier(call), index -> {
+            access.requireUser(call.caller());
+            reads.send(call, query);
+        }));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.jangada.etcd.lock.UnlockResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.DeleteRangeRequest;
+import io.jangada.server.config.ServerLimits;
 
 /** The Lock service: locks that end with the lease of their owner. */
 final class LockService extends LockGrpc.LockImplBase {
@@ -16,10 +17,10 @@ final class LockService extends LockGrpc.LockImplBase {
     private final EtcdHeaders headers;
     private final Commands commands;
     private final WaitingClients waiting;
-    private final CallLimits limits;
+    private final ServerLimits limits;
 
     LockService(
-            KeyValueStore store, EtcdHeaders headers, Commands commands, WaitingClients waiting, CallLimits limits) {
+            KeyValueStore store, EtcdHeaders headers, Commands commands, WaitingClients waiting, ServerLimits limits) {
         this.store = store;
         this.headers = headers;
         this.commands = commands;
@@ -29,7 +30,7 @@ final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> observer) {
-        UnaryCall<LockResponse> call = UnaryCall.begin("lock", observer, limits.forWaiting());
+        UnaryCall<LockResponse> call = UnaryCall.beginWaiting("lock", observer, limits);
         call.step(() -> call.replyAfter(
                 waiting.enter(ByteStrings.of(request.getName()), request.getLease(), Bytes.EMPTY, call),
                 place -> LockResponse.newBuilder()

@@ -29,6 +29,7 @@ import io.jangada.kv.StoreHashes;
 import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CancellationException;
@@ -45,16 +46,17 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final RaftNode<?> node;
     private final KeyValueStore store;
     private final EtcdHeaders headers;
-    private final CallLimits limits;
+    private final ServerLimits limits;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
     private final Backups backups;
     private final Executor wholeStoreReads;
+    private final StoreReads reads;
     private final ActiveAlarms alarms;
     private final AlarmCalls alarmCalls;
     private final long quotaBytes;
 
-    MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands, CallLimits limits) {
+    MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
         this.node = backend.node();
         this.store = backend.store();
         this.headers = headers;
@@ -63,6 +65,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.membership = backend.membership();
         this.backups = new Backups(backend.store(), backend.clusterView(), headers);
         this.wholeStoreReads = backend.readPool().wholeStore();
+        this.reads = new StoreReads(backend.readPool());
         this.alarms = backend.alarms();
         this.alarmCalls = new AlarmCalls(store, alarms, commands, backend.access());
         this.quotaBytes = backend.limits().quotaBytes();
@@ -94,7 +97,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
         UnaryCall<StatusResponse> call = UnaryCall.begin("status", observer, limits);
-        call.reply(this::status);
+        if (alarms.isAnyRaised()) {
+            reads.send(call, StoreReads.whole(this::status));
+        } else {
+            call.reply(this::status);
+        }
     }
 
     /** Rewrites the store of this member without deleted data. Unlike in etcd, reads and writes continue meanwhile. */
@@ -112,10 +119,12 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
         UnaryCall<AlarmResponse> call = UnaryCall.begin("alarm", observer, limits);
-        call.step(() -> call.replyAfter(alarmCalls.execute(request, call), members -> AlarmResponse.newBuilder()
-                .setHeader(headers.at(0))
-                .addAllAlarms(members)
-                .build()));
+        call.step(() -> call.after(
+                alarmCalls.execute(request, call),
+                members -> reads.send(call, StoreReads.whole(() -> AlarmResponse.newBuilder()
+                        .setHeader(headers.at(0))
+                        .addAllAlarms(members.get())
+                        .build()))));
     }
 
     /**

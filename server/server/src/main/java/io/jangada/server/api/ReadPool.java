@@ -1,7 +1,6 @@
 package io.jangada.server.api;
 
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -10,22 +9,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Threads that read ranges, so that no event loop is blocked. If a queue is full, a task is rejected with
  * {@link java.util.concurrent.RejectedExecutionException}.
+ *
+ * @param small reads responses that are not known to be large
+ * @param large reads or measures large responses
+ * @param parts accepts all tasks, because a response that has begun cannot be rejected. Each stream has at most one
+ * @param wholeStore runs reads of the whole store, which can take minutes, one at a time
  */
-public final class ReadPool implements AutoCloseable {
+public record ReadPool(
+        ThreadPoolExecutor small, ThreadPoolExecutor large, ThreadPoolExecutor parts, ThreadPoolExecutor wholeStore)
+        implements AutoCloseable {
     private static final int MAX_WHOLE_STORE_READS = 10;
 
-    private final ThreadPoolExecutor small;
-    private final ExecutorService large;
-    private final ExecutorService measured;
-    private final ExecutorService parts;
-    private final ExecutorService whole;
-
     public ReadPool(int threadCount, int maxQueued) {
-        small = threads("jangada-read-", threadCount, maxQueued);
-        large = threads("jangada-large-read-", 1, maxQueued);
-        measured = threads("jangada-measured-read-", 2, maxQueued);
-        parts = threads("jangada-part-read-", 2, Integer.MAX_VALUE);
-        whole = threads("jangada-store-read-", 1, MAX_WHOLE_STORE_READS);
+        this(
+                threads("jangada-read-", threadCount, maxQueued),
+                threads("jangada-large-read-", 2, maxQueued),
+                threads("jangada-part-read-", 2, Integer.MAX_VALUE),
+                threads("jangada-store-read-", 1, MAX_WHOLE_STORE_READS));
     }
 
     private static ThreadPoolExecutor threads(String name, int count, int maxQueued) {
@@ -40,46 +40,10 @@ public final class ReadPool implements AutoCloseable {
         return threads;
     }
 
-    /** Returns the number of small reads that wait for a thread. */
-    int queued() {
-        return small.getQueue().size();
-    }
-
-    /** Returns the executor for reads with small responses. */
-    Executor small() {
-        return small;
-    }
-
-    /** Returns the executor for reads with large responses. It runs one at a time. */
-    Executor large() {
-        return large;
-    }
-
-    /** Returns the executor for reads that find the length of a response. */
-    Executor measured() {
-        return measured;
-    }
-
-    /**
-     * Returns the executor for responses that are read while they are sent. It has its own threads and accepts all
-     * tasks, because a response that has begun cannot be rejected. Each response has at most one task.
-     */
-    Executor parts() {
-        return parts;
-    }
-
-    /** Returns the executor for reads of the whole store, which can take minutes. It runs one at a time. */
-    public Executor wholeStore() {
-        return whole;
-    }
-
     @Override
     public void close() {
-        small.shutdown();
-        large.shutdownNow();
-        measured.shutdown();
-        parts.shutdown();
-        whole.shutdownNow();
+        List.of(small, large, parts).forEach(ThreadPoolExecutor::shutdown);
+        wholeStore.shutdownNow();
         try {
             if (!small.awaitTermination(10, TimeUnit.SECONDS) || !large.awaitTermination(10, TimeUnit.SECONDS)) {
                 small.shutdownNow();

@@ -7,27 +7,31 @@ import io.jangada.kv.model.RangeScan;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
-import io.jangada.server.net.ResponseMeter;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the store for responses, within the budget.
+ * Builds responses whose size depends on the state, within the budget, and sends them.
  *
- * <p>Small responses are read at once. If a response turns out to be large, it is read on a separate thread, so large
+ * <p>Small responses are read at once. If a response turns out to be large, it is read on separate threads, so large
  * responses delay each other but never a small one. If memory is short, the read is discarded, waits for more memory
- * than it had reached, and begins again. So no waiting read holds memory or a thread.
+ * than it had reached, and begins again. So no waiting read holds memory or a thread, and a query can run several
+ * times. It passes the size of each key-value pair to its meter, and the negative size if it removes the pair again.
  */
 final class StoreReads {
     /** The maximum memory of a response that is read at once. Every single key fits. */
     private static final long SMALL_BYTES = 5 << 20;
+
+    /** The size of the Java objects for one key-value pair in the store's response and in the API's response. */
+    private static final long PAIR_BYTES = 260;
 
     private final ReadPool threads;
 
@@ -35,65 +39,49 @@ final class StoreReads {
         this.threads = threads;
     }
 
-    /** Reads one key on this thread and passes on the result. */
-    <A> void readKey(UnaryCall<?> call, Function<ResponseMeter, A> query, Consumer<A> then) {
-        Read<A> large =
-                new Read<>(call, query, then, threads.large(), call.charge().maxBytes(), () -> tooLarge(call));
-        new Read<>(call, query, then, threads.small(), SMALL_BYTES, large::enqueue).run(0);
-    }
-
-    private static void tooLarge(UnaryCall<?> call) {
-        call.charge().refused(Limit.RESPONSE_BYTES);
-        throw new ExplainedException(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: the answer needs more than "
-                + (call.charge().maxBytes() >> 20)
-                + " MiB of memory, the limit of this server; read the range in parts (limit)"));
-    }
-
-    /** Reads a range on another thread and passes on the result on that thread. */
-    <A> void readRange(UnaryCall<?> call, Function<ResponseMeter, A> query, Consumer<A> then) {
-        enqueue(threads.small(), call, 0, () -> readKey(call, query, then));
-    }
-
-    /**
-     * Builds a response on another thread and sends it. For responses whose size depends on the state, and is known
-     * only when they are complete. The supplier can run several times.
-     */
-    <T extends MessageLite> void send(UnaryCall<T> call, Supplier<T> answer) {
-        Function<ResponseMeter, T> query = meter -> {
+    /** Returns the query for a response whose size is known only when it is complete. */
+    static <T extends MessageLite> Function<LongConsumer, T> whole(Supplier<T> answer) {
+        return meter -> {
             T response = answer.get();
             meter.accept(response.getSerializedSize());
             return response;
         };
-        call.step(() -> readRange(call, query, response -> call.reply(() -> response)));
     }
 
-    /** Like {@link #send}, after a read barrier. */
-    <T extends MessageLite> void sendAfter(CompletableFuture<?> barrier, UnaryCall<T> call, Supplier<T> answer) {
-        barrier.whenComplete((index, failure) -> {
-            if (failure == null) {
-                send(call, answer);
-            } else {
-                call.fail(failure);
-            }
+    /** Runs a quick query on this thread. */
+    <T extends MessageLite> void sendNow(UnaryCall<T> call, Function<LongConsumer, T> query) {
+        call.step(() -> new Read<>(call, query, null).run(0));
+    }
+
+    /** Sends a list that is quick to build when a change is done. */
+    <A, T extends MessageLite> void sendAfterChange(
+            UnaryCall<T> call, CompletableFuture<A> change, Function<A, T> answer) {
+        call.after(change, outcome -> {
+            call.executed();
+            call.onEventLoop(() -> sendNow(call, whole(() -> answer.apply(outcome))));
         });
     }
 
+    /** Runs a query on another thread. */
+    <T extends MessageLite> void send(UnaryCall<T> call, Function<LongConsumer, T> query) {
+        new Read<>(call, query, null).enqueue(0);
+    }
+
     /**
-     * Reads a range and sends it. A large response is read while it is sent.
+     * Reads a range on another thread. A large response is read while it is sent.
      *
      * @param open opens the range for that
      */
     void sendRange(
             UnaryCall<RangeResponse> call,
-            Function<ResponseMeter, RangeResponse> query,
+            Function<LongConsumer, RangeResponse> query,
             Supplier<RangeScan> open,
             EtcdHeaders headers) {
-        Consumer<RangeResponse> reply = answer -> call.reply(() -> answer);
-        new Read<>(call, query, reply, threads.small(), SMALL_BYTES, () -> stream(call, open, headers, 0)).enqueue();
+        new Read<>(call, query, () -> stream(call, open, headers, 0)).enqueue(0);
     }
 
     private void stream(UnaryCall<RangeResponse> call, Supplier<RangeScan> open, EtcdHeaders headers, long bytes) {
-        enqueue(threads.measured(), call, bytes, () -> {
+        enqueue(threads.large(), call, bytes, () -> {
             RangeScan scan = open.get();
             StreamedRange range =
                     StreamedRange.measure(scan, headers.at(scan.revision()), threads.parts(), call::isOpen);
@@ -112,36 +100,83 @@ final class StoreReads {
         });
     }
 
-    /** A read whose response may use this much memory. If it needs more, {@code ifLarger} runs instead. */
-    private record Read<A>(
-            UnaryCall<?> call,
-            Function<ResponseMeter, A> query,
-            Consumer<A> then,
-            Executor queue,
-            long limitBytes,
-            Runnable ifLarger) {
+    /** One query with its meter. */
+    private final class Read<T extends MessageLite> implements LongConsumer {
+        private final UnaryCall<T> call;
+        private final Function<LongConsumer, T> query;
+        /** Replaces this read if the response is not small. */
+        private final @Nullable Runnable ifLarge;
 
-        void enqueue() {
-            StoreReads.enqueue(queue, call, 0, () -> run(0));
+        private boolean large;
+        private long neededBytes;
+        private long chargedBytes;
+
+        Read(UnaryCall<T> call, Function<LongConsumer, T> query, @Nullable Runnable ifLarge) {
+            this.call = call;
+            this.query = query;
+            this.ifLarge = ifLarge;
         }
 
-        void run(long chargedBytes) {
-            ResponseMeter meter = new ResponseMeter(call.charge(), chargedBytes, limitBytes);
-            A answer;
+        private long limitBytes() {
+            return large ? call.charge().maxBytes() : SMALL_BYTES;
+        }
+
+        void enqueue(long bytes) {
+            StoreReads.enqueue(large ? threads.large() : threads.small(), call, bytes, () -> run(bytes));
+        }
+
+        void run(long reservedBytes) {
+            neededBytes = 0;
+            chargedBytes = reservedBytes;
+            Runnable release = () -> call.charge().add(Use.WORK, -chargedBytes);
             try {
-                answer = query.apply(meter);
-            } catch (ResponseMeter.TooLargeException e) {
-                meter.release();
-                if (meter.bytes() > limitBytes) {
-                    ifLarger.run();
-                } else {
-                    long bytes = Math.min(limitBytes, meter.bytes() / 2 * 3);
-                    StoreReads.enqueue(queue, call, bytes, () -> run(bytes));
-                }
-                return;
+                T answer = query.apply(this);
+                call.whenEncoded(release);
+                call.reply(() -> answer);
+            } catch (TooLargeException e) {
+                release.run();
+                beginAgain();
             }
-            call.metered(meter);
-            then.accept(answer);
+        }
+
+        /** Each pair exists twice: in the heap and encoded for the client. */
+        @Override
+        public void accept(long pairBytes) {
+            neededBytes += 2 * pairBytes + (pairBytes < 0 ? -PAIR_BYTES : PAIR_BYTES);
+            if (neededBytes > chargedBytes) {
+                // Larger steps need the lock of the budget less often.
+                long more = Math.max(neededBytes - chargedBytes, chargedBytes / 64);
+                if (neededBytes > limitBytes() || !call.charge().tryAdd(Use.WORK, more)) {
+                    throw new TooLargeException();
+                }
+                chargedBytes += more;
+            }
+        }
+
+        private void beginAgain() {
+            if (neededBytes <= limitBytes()) {
+                enqueue(Math.min(limitBytes(), neededBytes / 2 * 3));
+            } else if (ifLarge != null) {
+                ifLarge.run();
+            } else if (!large) {
+                large = true;
+                enqueue(0);
+            } else {
+                call.charge().refused(Limit.RESPONSE_BYTES);
+                throw new ExplainedException(
+                        Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: the answer needs more than "
+                                + (limitBytes() >> 20)
+                                + " MiB of memory, the limit of this server; read the range in parts (limit)"));
+            }
+        }
+    }
+
+    /** Ends a query. It has no stack trace, because the response is then read in another way. */
+    private static final class TooLargeException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        TooLargeException() {
+            super("the response is too large to be read now", null, false, false);
         }
     }
 
@@ -160,7 +195,7 @@ final class StoreReads {
             }
         });
         if (bytes == 0) {
-            start.run();
+            call.step(start);
         } else {
             call.charge().await(bytes, () -> call.step(start));
         }

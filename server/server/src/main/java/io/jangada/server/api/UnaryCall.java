@@ -6,9 +6,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.IncomingCall;
-import io.jangada.server.net.ResponseMeter;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import io.netty.channel.EventLoop;
@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -37,7 +38,9 @@ final class UnaryCall<T extends MessageLite> {
     private final StreamObserver<T> observer;
     private final IncomingCall context;
     private final EventLoop eventLoop;
-    private final CallLimits limits;
+    /** A call that takes longer is logged, unless this is zero. */
+    private Duration slow;
+
     private final Caller caller = Caller.current();
     private final long startNanos = System.nanoTime();
     private final long deadlineNanos;
@@ -54,12 +57,12 @@ final class UnaryCall<T extends MessageLite> {
     /** The revision of the request's changes; 0 if none are known. Only for the event loop. */
     private long appliedAt;
 
-    private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, CallLimits limits) {
+    private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, ServerLimits limits) {
         this.method = method;
         this.observer = observer;
         this.context = context;
         this.eventLoop = context.eventLoop();
-        this.limits = limits;
+        this.slow = limits.slowRequest();
         long clientMillis = context.timeoutMillis();
         long allowedMillis = limits.requestTimeout().toMillis();
         if (clientMillis > 0) {
@@ -70,12 +73,22 @@ final class UnaryCall<T extends MessageLite> {
     }
 
     /** Starts a call that has just been received. Call this on its event loop. */
-    static <T extends MessageLite> UnaryCall<T> begin(String method, StreamObserver<T> observer, CallLimits limits) {
+    static <T extends MessageLite> UnaryCall<T> begin(String method, StreamObserver<T> observer, ServerLimits limits) {
         UnaryCall<T> call = new UnaryCall<>(method, observer, IncomingCall.current(), limits);
         if (observer instanceof ServerCallStreamObserver<T> connected) {
             // With a cancel handler, a response to a canceled call is dropped without an exception.
             connected.setOnCancelHandler(call::cancelled);
         }
+        return call;
+    }
+
+    /**
+     * Starts a call that waits for other clients or hashes a password, so that its duration is not worth a log line.
+     */
+    static <T extends MessageLite> UnaryCall<T> beginWaiting(
+            String method, StreamObserver<T> observer, ServerLimits limits) {
+        UnaryCall<T> call = begin(method, observer, limits);
+        call.slow = Duration.ZERO;
         return call;
     }
 
@@ -118,10 +131,10 @@ final class UnaryCall<T extends MessageLite> {
         return context.charge();
     }
 
-    /** Sets the meter whose memory is released when the response is encoded. Thread-safe. */
-    synchronized void metered(ResponseMeter meter) {
+    /** Sets the action that releases memory when the response is encoded. Thread-safe. */
+    synchronized void whenEncoded(Runnable action) {
         if (!ended) {
-            release = meter::release;
+            release = action;
         }
     }
 
@@ -169,9 +182,14 @@ final class UnaryCall<T extends MessageLite> {
 
     /** When the future completes, sends the response that the function creates from its value, or its failure. */
     <A> void replyAfter(CompletableFuture<A> outcome, Function<A, T> answer) {
+        after(outcome, value -> reply(() -> answer.apply(value)));
+    }
+
+    /** When the future completes, runs a step with its value on the same thread, or sends its failure. */
+    <A> void after(CompletableFuture<A> outcome, Consumer<A> next) {
         outcome.whenComplete((value, failure) -> {
             if (failure == null) {
-                reply(() -> answer.apply(value));
+                step(() -> next.accept(value));
             } else {
                 fail(failure);
             }
@@ -188,6 +206,9 @@ final class UnaryCall<T extends MessageLite> {
             Throwable cause = known(GrpcErrors.causeOf(failure));
             GrpcErrors.noteLimit(charge(), cause);
             Status status = GrpcErrors.statusOf(method, cause);
+            if (executed && status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+                status = ServerError.TIMED_OUT.status();
+            }
             sendError(appliedAt == 0 ? status : ServerError.appliedWithoutResponse(appliedAt));
         }
     }
@@ -248,7 +269,6 @@ final class UnaryCall<T extends MessageLite> {
 
     private void noteIfSlow(String outcome) {
         long tookMillis = (System.nanoTime() - startNanos) / 1_000_000;
-        Duration slow = limits.slowRequest();
         if (!slow.isZero() && tookMillis > slow.toMillis()) {
             LOG.warn("slow request: {} took {} ms: {}", method, tookMillis, outcome);
         }

@@ -3,13 +3,12 @@ package io.jangada.server.auth;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
+import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jws.JsonWebSignature;
@@ -28,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class JwtTokens implements Tokens {
     private static final int MAX_CHECKED = 10_000;
 
+    /** The memory of a checked token without the name of its user. */
+    private static final long CHECKED_BYTES = 256;
+
     /** The library skips characters that are not Base64, so it would accept altered tokens. */
     private static final Pattern FORM = Pattern.compile("[\\w=-]++\\.[\\w=-]++\\.[\\w=-]++");
 
@@ -35,14 +37,18 @@ final class JwtTokens implements Tokens {
     private final long ttlSeconds;
     private final InstantSource clock;
     /** The signed tokens of recent calls, because checking a signature takes long. */
-    private final Map<TextDigest, Checked> checked = new ConcurrentHashMap<>();
+    private final ChargedCache<TextDigest, Checked> checked;
 
     private record Checked(TokenClaims claims, long notBefore, long expiresAt) {}
 
-    private JwtTokens(JwtKeys keys, Duration ttl, InstantSource clock) {
+    private JwtTokens(JwtKeys keys, Duration ttl, InstantSource clock, ClientBudget budget) {
         this.keys = keys;
         this.ttlSeconds = Math.max(1, ttl.toSeconds());
         this.clock = clock;
+        this.checked = new ChargedCache<>(
+                budget,
+                MAX_CHECKED,
+                token -> CHECKED_BYTES + 2L * token.claims().user().length());
     }
 
     /**
@@ -50,12 +56,12 @@ final class JwtTokens implements Tokens {
      *
      * @throws IllegalArgumentException if that is not possible; the message says why and what to do
      */
-    static JwtTokens of(TokenSettings.Jwt settings, Duration ttl) {
-        return of(settings, ttl, InstantSource.system());
+    static JwtTokens of(TokenSettings.Jwt settings, Duration ttl, ClientBudget budget) {
+        return of(settings, ttl, InstantSource.system(), budget);
     }
 
-    static JwtTokens of(TokenSettings.Jwt settings, Duration ttl, InstantSource clock) {
-        JwtTokens tokens = new JwtTokens(JwtKeys.read(settings), ttl, clock);
+    static JwtTokens of(TokenSettings.Jwt settings, Duration ttl, InstantSource clock, ClientBudget budget) {
+        JwtTokens tokens = new JwtTokens(JwtKeys.read(settings), ttl, clock, budget);
         if (tokens.keys.signing() == null) {
             // Initializes the library, which would delay an event loop at the first request.
             var unused = tokens.signature();
@@ -113,9 +119,6 @@ final class JwtTokens implements Tokens {
             known = parse(token);
             if (known == null) {
                 return null;
-            }
-            if (checked.size() >= MAX_CHECKED) {
-                checked.clear();
             }
             checked.put(digest, known);
         }

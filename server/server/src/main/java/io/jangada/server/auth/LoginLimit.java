@@ -2,8 +2,6 @@ package io.jangada.server.auth;
 
 import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,12 +22,11 @@ final class LoginLimit {
     private static final long ENTRY_BYTES = 112;
 
     private final LongSupplier nanoClock;
-    private final ClientBudget budget;
-    private final Map<TextDigest, Failures> failures = new LinkedHashMap<>(16, 0.75f, true);
+    private final ChargedCache<TextDigest, Failures> failures;
 
     /** Creates an empty limit. The clock returns nanoseconds. */
     LoginLimit(LongSupplier nanoClock, ClientBudget budget) {
-        this.budget = budget;
+        this.failures = new ChargedCache<>(budget, MAX_ENTRIES, entry -> ENTRY_BYTES);
         this.nanoClock = nanoClock;
     }
 
@@ -50,7 +47,7 @@ final class LoginLimit {
         }
         long passed = nanoClock.getAsLong() - known.lastNanos();
         if (passed > FORGOTTEN_NANOS) {
-            remove(source);
+            failures.remove(source);
         }
         return passed >= known.pauseNanos();
     }
@@ -58,22 +55,10 @@ final class LoginLimit {
     /** Records the result of a login. */
     synchronized void record(TextDigest source, boolean succeeded) {
         if (succeeded) {
-            remove(source);
+            failures.remove(source);
             return;
         }
         Failures known = failures.get(source);
         failures.put(source, new Failures(known == null ? 1 : known.count() + 1, nanoClock.getAsLong()));
-        if (known == null) {
-            budget.addShared(ENTRY_BYTES);
-        }
-        if (failures.size() > MAX_ENTRIES) {
-            remove(failures.keySet().iterator().next());
-        }
-    }
-
-    private void remove(TextDigest source) {
-        if (failures.remove(source) != null) {
-            budget.addShared(-ENTRY_BYTES);
-        }
     }
 }

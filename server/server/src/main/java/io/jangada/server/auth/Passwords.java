@@ -3,6 +3,7 @@ package io.jangada.server.auth;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
 import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.Map;
@@ -20,7 +21,6 @@ import java.util.function.LongSupplier;
  */
 public final class Passwords {
     private static final int THREADS = 2;
-    private static final int MAX_WAITING = 1_000;
     private static final int MAX_CHARACTERS = 4_096;
 
     private final PasswordQueue queue;
@@ -31,7 +31,7 @@ public final class Passwords {
     /** Separate records, so that logins with invented names cannot displace those of users. */
     private final LoginLimit ofOtherNames;
 
-    private final RecentPasswords recent = new RecentPasswords();
+    private final RecentPasswords recent;
     private final BiPredicate<String, String> matcher;
 
     public Passwords(ClientBudget budget) {
@@ -50,8 +50,9 @@ public final class Passwords {
     Passwords(BiPredicate<String, String> matcher, Executor threads, LongSupplier nanoClock, ClientBudget budget) {
         this.ofUsers = new LoginLimit(nanoClock, budget);
         this.ofOtherNames = new LoginLimit(nanoClock, budget);
+        this.recent = new RecentPasswords(budget);
         this.matcher = matcher;
-        this.queue = new PasswordQueue(threads, THREADS, MAX_WAITING);
+        this.queue = new PasswordQueue(threads, THREADS, Limit.LOGINS.value());
     }
 
     /** Rejects a user name or password that would hold much memory while its login waits. */

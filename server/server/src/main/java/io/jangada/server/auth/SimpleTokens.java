@@ -3,6 +3,7 @@ package io.jangada.server.auth;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
+import io.jangada.server.net.ClientBudget;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -37,20 +38,25 @@ final class SimpleTokens implements Tokens {
 
     private static final int MAX_EXTENSIONS = 10_000;
 
+    /** The memory of an ID in the set of used tokens. */
+    private static final long USED_BYTES = 96;
+
     private final long ttlSeconds;
     private final long validSeconds;
     private final InstantSource clock;
+    private final ClientBudget budget;
     private final SecureRandom random = new SecureRandom();
     private final Set<Bytes> used = ConcurrentHashMap.newKeySet();
 
-    SimpleTokens(Duration ttl) {
-        this(ttl, InstantSource.system());
+    SimpleTokens(Duration ttl, ClientBudget budget) {
+        this(ttl, InstantSource.system(), budget);
     }
 
-    SimpleTokens(Duration ttl, InstantSource clock) {
+    SimpleTokens(Duration ttl, InstantSource clock, ClientBudget budget) {
         this.ttlSeconds = ttl.toSeconds();
         this.validSeconds = ttlSeconds + Math.max(1, ttlSeconds / 2);
         this.clock = clock;
+        this.budget = budget;
     }
 
     /** Returns a new random key. */
@@ -121,8 +127,8 @@ final class SimpleTokens implements Tokens {
         if (left <= 0) {
             return false;
         }
-        if (left <= ttlSeconds && used.size() < MAX_EXTENSIONS) {
-            used.add(id);
+        if (left <= ttlSeconds && used.size() < MAX_EXTENSIONS && used.add(id)) {
+            budget.addShared(USED_BYTES);
         }
         return true;
     }
@@ -133,7 +139,8 @@ final class SimpleTokens implements Tokens {
             return Optional.empty();
         }
         List<Bytes> ids = new ArrayList<>(used);
-        ids.forEach(used::remove);
+        ids.removeIf(id -> !used.remove(id));
+        budget.addShared(-USED_BYTES * ids.size());
         return Optional.of(new AuthRequest.ExtendTokens(ids, now() + validSeconds, now()));
     }
 

@@ -3,6 +3,7 @@ package io.jangada.server.auth;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
+import io.jangada.server.net.ClientBudget;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 public interface Tokens {
 
     /** Returns the type of tokens that the settings request. Reads the files with the keys. */
-    static Tokens of(TokenSettings settings) {
+    static Tokens of(TokenSettings settings, ClientBudget budget) {
         TokenSettings.Jwt jwt = settings.jwt();
-        return jwt == null ? new SimpleTokens(settings.ttl()) : JwtTokens.of(jwt, settings.ttl());
+        return jwt == null ? new SimpleTokens(settings.ttl(), budget) : JwtTokens.of(jwt, settings.ttl(), budget);
     }
 
     /** Returns a change that the cluster needs before this member can issue tokens. */

@@ -23,10 +23,6 @@ import java.util.function.Supplier;
  * @param <R> the result of a command
  */
 public final class ClusterRequests<R> {
-
-    /** If more committed entries than this are not yet applied on this node, writes wait. */
-    private static final long MAX_APPLY_LAG = 5_000;
-
     private final RaftNode<R> node;
     private final LeaderWatch watch;
     private final int maxPending;
@@ -51,7 +47,7 @@ public final class ClusterRequests<R> {
 
     private CompletableFuture<R> proposeUnlessLagging(byte[] command) {
         NodeStatus status = node.status();
-        return status.raft().commitIndex() - status.appliedIndex() > MAX_APPLY_LAG
+        return status.raft().commitIndex() - status.appliedIndex() > Limit.APPLY_LAG.value()
                 ? CompletableFuture.failedFuture(new ServerException(Limit.APPLY_LAG))
                 : node.propose(command);
     }

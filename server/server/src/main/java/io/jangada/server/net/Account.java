@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The memory of one connection in the {@link ClientBudget}. Thread-safe. */
@@ -56,7 +57,7 @@ public final class Account {
      *
      * @param revoke must end the call and close the charge
      */
-    public Charge charge(Runnable revoke) {
+    public Charge charge(Consumer<Limit> revoke) {
         Charge charge = new Charge(this, revoke);
         synchronized (budget) {
             charges.add(charge);
@@ -128,13 +129,13 @@ public final class Account {
     /**
      * Lets one tick pass for all calls.
      *
-     * @param maxReceivedBytes if the input waits, half-received requests after these bytes are revoked at once
+     * @param maxReceivedBytes if only the input waits, half-received requests after these bytes are revoked at once
      */
     void age(long maxReceivedBytes) {
         if (waits() || holdings.sum() - holdings.of(Use.LASTING) > ClientBudget.ALLOWANCE_BYTES) {
             long receivedBytes = 0;
             for (Charge charge : charges) {
-                if (isPaused() && receivedBytes > maxReceivedBytes && charge.receivedBytes() > 0) {
+                if (isPaused() && waits.isEmpty() && receivedBytes > maxReceivedBytes && charge.receivedBytes() > 0) {
                     charge.revoke(Limit.MEMORY_WAIT);
                 }
                 receivedBytes += charge.receivedBytes();

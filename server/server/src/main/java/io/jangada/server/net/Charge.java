@@ -2,33 +2,29 @@ package io.jangada.server.net;
 
 import io.jangada.server.net.ClientBudget.Holdings;
 import io.jangada.server.net.ClientBudget.Use;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** The memory of one call in the {@link ClientBudget}. A closed charge holds nothing and gets nothing. Thread-safe. */
 public final class Charge implements AutoCloseable {
-    /** The ticks without progress after which a call is revoked: 10 seconds. */
-    private static final int MAX_AGE = 200;
-
-    /** A stalled client ages by this much in each tick, so it has one second. */
-    private static final int STALLED_AGE = 10;
+    private static final long TICKS_PER_SECOND = 1_000 / ClientBudget.TICK_MILLIS;
 
     private final Account account;
     private final ClientBudget budget;
-    private final Runnable revoke;
+    private final Consumer<Limit> revoke;
     private final Holdings holdings = new Holdings();
     private volatile boolean receiving;
     private long unsentBytes;
     /** The bytes that the client has sent or read since the age was reset. */
     private long movedBytes;
 
-    private final List<Future<?>> timers = new ArrayList<>(0);
+    private final AtomicLong secondsLeft = new AtomicLong();
+    private volatile Limit timeLimit = Limit.REQUEST_TIME;
     private int age;
     private boolean revoked;
     private volatile boolean closed;
 
-    Charge(Account account, Runnable revoke) {
+    Charge(Account account, Consumer<Limit> revoke) {
         this.account = account;
         this.budget = account.budget;
         this.revoke = revoke;
@@ -132,8 +128,10 @@ public final class Charge implements AutoCloseable {
     void age(boolean paused, boolean busy) {
         boolean needsClient = receiving || unsentBytes > 0;
         boolean stalled = !paused && (unsentBytes > 0 || (receiving && !busy));
-        age = stalled ? age + STALLED_AGE : needsClient || account.waits.containsKey(this) ? age + 1 : 0;
-        if (age > MAX_AGE) {
+        age = stalled
+                ? age + Limit.MEMORY_WAIT.value() / Limit.STALLED_CLIENT.value()
+                : needsClient || account.waits.containsKey(this) ? age + 1 : 0;
+        if (age > Limit.MEMORY_WAIT.value() * TICKS_PER_SECOND) {
             revoke(stalled ? Limit.STALLED_CLIENT : Limit.MEMORY_WAIT);
         }
     }
@@ -144,7 +142,7 @@ public final class Charge implements AutoCloseable {
             account.execute(() -> {
                 if (!closed) {
                     refused(limit);
-                    revoke.run();
+                    revoke.accept(limit);
                 }
             });
         }
@@ -163,7 +161,7 @@ public final class Charge implements AutoCloseable {
     /** Moves the memory for work to a new charge, for work that continues after the end of this call. */
     public Charge detachWork() {
         synchronized (budget) {
-            Charge work = account.charge(() -> {});
+            Charge work = account.charge(limit -> {});
             long bytes = closed ? 0 : holdings.of(Use.WORK);
             work.add(Use.WORK, bytes);
             add(Use.WORK, -bytes);
@@ -171,14 +169,19 @@ public final class Charge implements AutoCloseable {
         }
     }
 
-    /** Ties a timer to this charge, because the timer would keep the call in memory. */
-    public void cancelWhenClosed(Future<?> timer) {
-        synchronized (budget) {
-            if (closed) {
-                timer.cancel(false);
-            } else {
-                timers.add(timer);
-            }
+    /** Revokes the call if it is still open after this time, or up to a second earlier. Replaces an earlier limit. */
+    public void limitTime(Limit limit, long seconds) {
+        timeLimit = limit;
+        secondsLeft.set(seconds);
+    }
+
+    void endTimeLimit() {
+        secondsLeft.set(0);
+    }
+
+    void countSecond() {
+        if (secondsLeft.decrementAndGet() == 0) {
+            revoke(timeLimit);
         }
     }
 
@@ -187,7 +190,6 @@ public final class Charge implements AutoCloseable {
         synchronized (budget) {
             if (!closed) {
                 closed = true;
-                timers.forEach(timer -> timer.cancel(false));
                 account.charges.remove(this);
                 account.waits.remove(this);
                 budget.add(account, Use.LASTING, -holdings.of(Use.LASTING));

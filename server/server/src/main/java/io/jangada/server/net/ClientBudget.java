@@ -2,13 +2,18 @@ package io.jangada.server.net;
 
 import io.jangada.kv.engine.RocksEngine;
 import io.netty.util.internal.PlatformDependent;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +40,7 @@ public final class ClientBudget {
     static final long ALLOWANCE_BYTES = 16 << 10;
 
     private static final int MAX_TURN_TICKS = 60;
+    private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
 
     /** The purposes of memory. */
     public enum Use {
@@ -55,6 +61,7 @@ public final class ClientBudget {
     }
 
     private final long limitBytes;
+    private final long maxConnections;
     private final Holdings all = new Holdings();
     private final Map<InetAddress, Holdings> addresses = new HashMap<>();
     /** The open accounts, in the order in which they get the turn. */
@@ -73,6 +80,17 @@ public final class ClientBudget {
 
     public ClientBudget(long limitBytes) {
         this.limitBytes = limitBytes;
+        // Half of the file handles are left for the store.
+        this.maxConnections = Math.min(limitBytes / (2 * ALLOWANCE_BYTES), fileHandles() / 2);
+    }
+
+    private static long fileHandles() {
+        try {
+            Matcher limit = OPEN_FILES.matcher(Files.readString(Path.of("/proc/self/limits")));
+            return limit.find() ? Long.parseLong(limit.group(1)) : Long.MAX_VALUE;
+        } catch (IOException | NumberFormatException e) {
+            return Long.MAX_VALUE; // Not Linux.
+        }
     }
 
     /** Returns half of the heap of this JVM, or less if there is less direct memory for network buffers. */
@@ -121,7 +139,7 @@ public final class ClientBudget {
      *
      * @param executor runs the actions of the account and of its charges
      */
-    public synchronized @Nullable Account open(InetAddress address, Executor executor, int maxConnections) {
+    public synchronized @Nullable Account open(InetAddress address, Executor executor) {
         Holdings ofAddress = addresses.getOrDefault(address, new Holdings());
         if (accounts.size() >= maxConnections || ofAddress.connections >= maxConnections / 2) {
             refused(Limit.CONNECTIONS, address);
@@ -265,6 +283,11 @@ public final class ClientBudget {
             accounts.forEach(account -> account.age(account == turn ? limitBytes / 8 : Long.MAX_VALUE));
             ticks.execute(this::tick);
         }
+    }
+
+    /** Lets a second pass for the {@linkplain Charge#limitTime time limits} of all calls. */
+    synchronized void countSecond() {
+        accounts.forEach(account -> account.charges.forEach(Charge::countSecond));
     }
 
     /** The bytes of a call, a connection, an address or the server. */

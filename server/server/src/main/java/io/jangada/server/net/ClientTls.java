@@ -10,6 +10,8 @@ import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.tls.WatchedCredentials;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.KeyedCertificate;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -33,6 +35,12 @@ public final class ClientTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
     private static final Duration VALIDITY = Duration.ofDays(365);
     private static final String[] PROTOCOLS = {"h2", "http/1.1"};
+
+    /** The engine and the session of a connection. */
+    private static final long ENGINE_BYTES = 8 << 10;
+
+    /** The JDK collects a message of the handshake up to this size. */
+    private static final long HANDSHAKE_BYTES = 32 << 10;
 
     private final TlsSettings settings;
     private final Supplier<TlsCredentials> credentials;
@@ -92,7 +100,7 @@ public final class ClientTls implements AutoCloseable {
     }
 
     /** Lets a new connection begin with TLS. */
-    public void addTo(ChannelPipeline pipeline) {
+    public void addTo(ChannelPipeline pipeline, ClientBudget budget) {
         SSLEngine engine = credentials.get().context().createSSLEngine();
         engine.setUseClientMode(false);
         SSLParameters parameters = engine.getSSLParameters();
@@ -108,7 +116,7 @@ public final class ClientTls implements AutoCloseable {
         }
         parameters.setNeedClientAuth(settings.authorities() != null);
         engine.setSSLParameters(parameters);
-        SslHandler handler = new SslHandler(engine);
+        SslHandler handler = new ChargedHandler(engine, budget);
         pipeline.addLast(handler);
         handler.handshakeFuture().addListener(done -> {
             Throwable failure = done.cause();
@@ -120,6 +128,42 @@ public final class ClientTls implements AutoCloseable {
                         SafeText.escape(TlsFailure.of(failure).explain("this server")));
             }
         });
+    }
+
+    /** Charges the engine and the incomplete record of a connection. */
+    private static final class ChargedHandler extends SslHandler {
+        private final ClientBudget budget;
+        private long receivedBytes;
+        private long chargedBytes;
+
+        ChargedHandler(SSLEngine engine, ClientBudget budget) {
+            super(engine);
+            this.budget = budget;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+            receivedBytes += ((ByteBuf) bytes).readableBytes();
+            super.channelRead(context, bytes);
+            long handshakeBytes = handshakeFuture().isDone() ? 0 : Math.min(receivedBytes, HANDSHAKE_BYTES);
+            charge(
+                    context.isRemoved()
+                            ? 0
+                            : ENGINE_BYTES + handshakeBytes + internalBuffer().capacity());
+        }
+
+        @Override
+        public void handlerRemoved0(ChannelHandlerContext context) throws Exception {
+            charge(0);
+            super.handlerRemoved0(context);
+        }
+
+        private void charge(long bytes) {
+            if (bytes != chargedBytes) {
+                budget.addShared(bytes - chargedBytes);
+                chargedBytes = bytes;
+            }
+        }
     }
 
     @Override

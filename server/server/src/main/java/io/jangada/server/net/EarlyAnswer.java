@@ -6,11 +6,12 @@ import java.nio.charset.StandardCharsets;
 
 /** Answers for connections that are closed before their first request has been read. */
 final class EarlyAnswer {
-    /** The answer to clients that have sent a part of a request. */
-    static final ByteBuf LATE =
-            Unpooled.unreleasableBuffer(of("408 Request Timeout", "The client took too long to send a whole request"));
-
     private EarlyAnswer() {}
+
+    /** Returns the answer to a client that has sent only a part of its headers. */
+    static ByteBuf late() {
+        return of("408 Request Timeout", "The client took too long to send a whole request");
+    }
 
     /** Returns an HTTP/1.1 response with this status, such as "400 Bad Request", and this line of text. */
     static ByteBuf of(String status, String text) {

@@ -35,10 +35,20 @@ public abstract class Exchange {
 
     private final Map<String, String> commonHeaders = new LinkedHashMap<>(0);
     private final Charge charge;
+    private final Turns turns;
     private @Nullable QueryStringDecoder target;
 
-    Exchange(Account account) {
-        this.charge = account.charge(this::revoke);
+    Exchange(ConnectionParts connection) {
+        this.turns = connection.turns();
+        this.charge = connection.account().charge(this::revoked);
+    }
+
+    private void revoked(Limit limit) {
+        if (limit == Limit.RESPONSE_TIME) {
+            Input.closeNow(channel());
+        } else {
+            revoke(limit == Limit.REQUEST_TIME ? ServerError.TIMED_OUT : ServerError.TOO_MANY_REQUESTS);
+        }
     }
 
     /** Receives the content of a request and the events of its exchange. */
@@ -46,14 +56,8 @@ public abstract class Exchange {
         /** Discards the content. */
         Listener NONE = new Listener() {};
 
-        /**
-         * Receives a part of the content, which is released after this call.
-         *
-         * @return the number of bytes for which the client may send others; pass the rest to {@link Exchange#consumed}
-         */
-        default int received(ByteBuf part) {
-            return part.readableBytes();
-        }
+        /** Receives a part of the content, which is released after this call. */
+        default void received(ByteBuf part) {}
 
         /** Called when the whole request has been received. */
         default void complete() {}
@@ -64,14 +68,8 @@ public abstract class Exchange {
         /** Called if the client has canceled the request or lost the connection before the end of the response. */
         default void canceled() {}
 
-        /**
-         * Called if the client has not sent the whole request in time: after one or two minutes, and regularly while
-         * the exchange continues.
-         */
-        default void late() {}
-
-        /** Called if the budget takes the memory back. The exchange is aborted unless the response ends now. */
-        default void revoked() {}
+        /** Called if a limit revokes the call. The exchange is aborted unless the response ends now. */
+        default void revoked(ServerError error) {}
 
         /** Called if the server stops before the end of the response. The response must end now. */
         default void stopped() {}
@@ -80,6 +78,10 @@ public abstract class Exchange {
     /** Returns the memory of this exchange, which is released when the response is sent or the client has left. */
     public final Charge charge() {
         return charge;
+    }
+
+    final Turns turns() {
+        return turns;
     }
 
     /** Charges the headers of a request whose content is still to come, and returns their memory. */
@@ -91,11 +93,18 @@ public abstract class Exchange {
         }
         charge.add(Use.REQUESTS, bytes);
         charge.setReceiving(true);
+        charge.limitTime(Limit.REQUEST_TIME, Limit.REQUEST_TIME.value());
         return bytes;
     }
 
+    /** Records that the exchange needs no more content from the client. */
+    final void stopReceiving() {
+        charge.setReceiving(false);
+        charge.endTimeLimit();
+    }
+
     /** Ends the exchange at once, so that its memory becomes free. */
-    abstract void revoke();
+    abstract void revoke(ServerError error);
 
     public abstract String method();
 
@@ -138,9 +147,6 @@ public abstract class Exchange {
 
     /** Returns whether the client has received most of the previous parts. */
     public abstract boolean isWritable();
-
-    /** Lets the client send more content after {@link Listener#received} has returned a smaller number. */
-    public void consumed(int bytes) {}
 
     /** Adds a header to the response, whatever it will be. */
     public final void addHeader(String name, String value) {

@@ -36,7 +36,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     private final Http2Exchange exchange;
     private final ServerMethodDefinition<Q, A> definition;
-    private final GrpcLimits limits;
+    private final CallRules limits;
     private final MessageReader<Q> reader;
     private @Nullable Listener<Q> service;
     /** Sends the next part of a message; null if whole messages are sent. */
@@ -50,7 +50,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     private boolean cancelled;
     private @Nullable ChannelFuture end;
 
-    GrpcCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, GrpcLimits limits) {
+    GrpcCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules limits) {
         this.exchange = exchange;
         this.definition = definition;
         this.limits = limits;
@@ -58,12 +58,12 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     }
 
     static <Q, A> Exchange.Listener begin(
-            Http2Exchange exchange, ServerMethodDefinition<Q, A> method, GrpcLimits limits) {
+            Http2Exchange exchange, ServerMethodDefinition<Q, A> method, CallRules limits) {
         if (method.getMethodDescriptor().getType().clientSendsOneMessage()) {
             return new SingleRequestCall<>(exchange, method, limits);
         }
         RequestStreamCall<Q, A> call = new RequestStreamCall<>(exchange, method, limits);
-        exchange.charge().setReceiving(false);
+        exchange.expectStream();
         call.pass(call::start);
         return call;
     }
@@ -72,7 +72,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         return exchange;
     }
 
-    final GrpcLimits limits() {
+    final CallRules limits() {
         return limits;
     }
 
@@ -83,7 +83,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     /** Starts the service, which can end the call at once. */
     final Listener<Q> start() {
-        GrpcLimits.admit(getMethodDescriptor(), charge());
+        CallRules.admit(getMethodDescriptor(), charge());
         Listener<Q> started = definition.getServerCallHandler().startCall(this, new Metadata());
         service = started;
         started.onReady();
@@ -123,9 +123,9 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     /** A single request that has been passed on may have taken effect, so its client must not get a rejection. */
     @Override
-    public final void revoked() {
+    public final void revoked(ServerError error) {
         if (service == null || !getMethodDescriptor().getType().clientSendsOneMessage()) {
-            end(ServerError.TOO_MANY_REQUESTS.status());
+            end(error.status());
         }
     }
 

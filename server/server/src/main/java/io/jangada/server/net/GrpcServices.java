@@ -13,7 +13,7 @@ public final class GrpcServices {
 
     private final Source services;
     private final Map<AsciiString, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
-    private final GrpcLimits limits;
+    private final CallRules limits;
     private volatile @Nullable Status stopped;
 
     /** Provides services by their names. */
@@ -24,7 +24,7 @@ public final class GrpcServices {
         ServerServiceDefinition find(String name);
     }
 
-    public GrpcServices(Source services, GrpcLimits limits) {
+    public GrpcServices(Source services, CallRules limits) {
         this.services = services;
         this.limits = limits;
     }
@@ -76,7 +76,7 @@ public final class GrpcServices {
         return Exchange.Listener.NONE;
     }
 
-    public GrpcLimits limits() {
+    public CallRules limits() {
         return limits;
     }
 }

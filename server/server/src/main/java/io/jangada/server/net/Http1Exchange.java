@@ -32,8 +32,8 @@ final class Http1Exchange extends Exchange {
     private boolean ended;
 
     /** @param whenEnded called when the response has ended */
-    Http1Exchange(ChannelHandlerContext context, Account account, HttpRequest request, Runnable whenEnded) {
-        super(account);
+    Http1Exchange(ChannelHandlerContext context, ConnectionParts connection, HttpRequest request, Runnable whenEnded) {
+        super(connection);
         this.context = context;
         this.request = request;
         this.whenEnded = whenEnded;
@@ -48,10 +48,10 @@ final class Http1Exchange extends Exchange {
     }
 
     @Override
-    void revoke() {
+    void revoke(ServerError error) {
         keepAlive = false;
         if (!begun) {
-            listener.revoked();
+            listener.revoked(error);
         }
         Input.closeNow(channel());
     }

@@ -36,20 +36,14 @@ import org.slf4j.LoggerFactory;
 final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSession {
     private static final Logger LOG = LoggerFactory.getLogger(Http1Session.class);
     private static final int MAX_LINE_BYTES = 16 << 10;
-    private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final int MAX_PART_BYTES = 64 << 10;
     private static final int MAX_WAITING_PARTS = 16;
     private static final int MAX_HEADERS = 256;
-    /** Short headers need objects of this many times their size. */
-    private static final int HEADER_GROWTH = 16;
-
     private static final long LINGER_MILLIS = 200;
 
-    private final Routes routes;
+    private final ConnectionParts connection;
     private final HttpSessions sessions;
-    private final Account account;
     private final Input input;
-    private final RequestTimer timer;
     private final Queue<HttpObject> waiting = new ArrayDeque<>();
     private @Nullable ChannelHandlerContext context;
     private @Nullable Http1Exchange current;
@@ -58,14 +52,10 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
 
     private boolean stopping;
 
-    /** @param timer a handler before this one in the pipeline */
-    Http1Session(ConnectionParts connection, RequestTimer timer) {
-        this.routes = connection.routes();
+    Http1Session(ConnectionParts connection) {
+        this.connection = connection;
         this.sessions = connection.sessions();
-        this.account = connection.account();
         this.input = connection.input();
-        input.setGrowth(HEADER_GROWTH);
-        this.timer = timer;
     }
 
     /** Netty's combined codec would count "100 Continue" as the response to a request. */
@@ -78,7 +68,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
         private int headers;
 
         Decoder() {
-            super(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_PART_BYTES);
+            super(MAX_LINE_BYTES, Limit.HEADER_BYTES.value(), MAX_PART_BYTES);
         }
 
         @Override
@@ -108,6 +98,10 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
 
     @Override
     public void channelRead(ChannelHandlerContext channel, Object message) {
+        if (current == null || !current.hasEnded() || message instanceof LastHttpContent) {
+            // The content has the time limit of its exchange, unless that has ended.
+            input.endTimeLimit();
+        }
         if (!(message instanceof HttpObject part)) {
             ReferenceCountUtil.release(message);
         } else if (received && current != null) {
@@ -129,7 +123,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
             if (result.isFailure()) {
                 boolean large = result.cause() instanceof TooLongFrameException;
                 if (large) {
-                    account.refused(Limit.HEADER_BYTES);
+                    connection.account().refused(Limit.HEADER_BYTES);
                 }
                 reject(large ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE : HttpResponseStatus.BAD_REQUEST);
                 return;
@@ -140,12 +134,11 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
             Http1Exchange exchange = current;
             if (part instanceof HttpContent content && exchange != null) {
                 if (!exchange.hasEnded()) {
-                    int unused = exchange.listener().received(content.content());
+                    exchange.listener().received(content.content());
                 }
                 if (part instanceof LastHttpContent) {
                     received = true;
-                    timer.complete();
-                    exchange.charge().setReceiving(false);
+                    exchange.stopReceiving();
                     if (exchange.hasEnded()) {
                         next();
                     } else {
@@ -160,10 +153,10 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
 
     private void begin(HttpRequest request) {
         received = false;
-        Http1Exchange exchange = new Http1Exchange(context(), account, request, this::responded);
+        Http1Exchange exchange = new Http1Exchange(context(), connection, request, this::responded);
         current = exchange;
         sessions.exchangeBegins();
-        exchange.begin(routes);
+        exchange.begin(connection.routes());
         if (HttpUtil.is100ContinueExpected(request) && !exchange.hasBegun()) {
             context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
@@ -231,22 +224,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
     public void userEventTriggered(ChannelHandlerContext channel, Object event) {
         if (event instanceof IdleStateEvent && (current == null || !received || current.hasEnded())) {
             channel.close();
-        } else if (event == RequestTimer.LATE) {
-            late();
         }
-    }
-
-    private void late() {
-        Http1Exchange exchange = current;
-        if (exchange == null) {
-            account.refused(Limit.REQUEST_TIME);
-            reject(HttpResponseStatus.REQUEST_TIMEOUT);
-        } else if (!received) {
-            exchange.closeAfterwards();
-            exchange.listener().late();
-            close();
-        }
-        // Otherwise, the client has sent the next request early, and it waits for the response to this one.
     }
 
     @Override

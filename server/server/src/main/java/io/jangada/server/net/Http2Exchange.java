@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.EmptyHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
@@ -19,6 +18,15 @@ final class Http2Exchange extends Exchange {
     /** The content that fits into one frame, whatever the settings of the client are. */
     static final int SMALL_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
+    /**
+     * The large requests that a connection receives at the same time. Clients send all their requests at the same
+     * speed, so without this limit they could fill the memory with none complete.
+     */
+    private static final int UPLOADS = 4;
+
+    /** The time in which a client must stop sending a request that has its response. */
+    private static final long DISCARD_SECONDS = 10;
+
     private final Http2Session session;
     private final Http2Stream stream;
     private final Http2Headers headers;
@@ -27,10 +35,16 @@ final class Http2Exchange extends Exchange {
     private boolean begun;
     private boolean ended;
     private boolean closed;
-    private boolean slow;
+    /** True if the listener waits for {@link Listener#writable}. */
+    private boolean blocked;
+    /** The content after which the request counts as large. */
+    private long smallBytesLeft = Http2CodecUtil.DEFAULT_WINDOW_SIZE / 2;
 
-    Http2Exchange(Http2Session session, Account account, Http2Stream stream, Http2Headers headers) {
-        super(account);
+    /** Opens the window of a large request; null unless it is among the uploads of the connection. */
+    private @Nullable Runnable upload;
+
+    Http2Exchange(Http2Session session, ConnectionParts connection, Http2Stream stream, Http2Headers headers) {
+        super(connection);
         this.session = session;
         this.stream = stream;
         this.headers = headers;
@@ -42,26 +56,40 @@ final class Http2Exchange extends Exchange {
     }
 
     @Override
-    void revoke() {
-        boolean answered = ended;
+    void revoke(ServerError error) {
         if (!begun) {
-            listener.revoked();
+            listener.revoked(error);
         }
-        session.flushAndReset(stream, ended && !answered ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR);
+        session.flushAndReset(stream);
     }
 
-    /** Called regularly while the request is not complete. Reports it as late from the second time on. */
-    void checkRequest() {
-        if (slow && !ended) {
-            listener.late();
-        }
-        slow = true;
+    /** Lets the request last for any time. Its listener must pass the received bytes to {@link #consumed}. */
+    void expectStream() {
+        smallBytesLeft = Long.MAX_VALUE;
+        stopReceiving();
     }
 
-    /** Passes on a part of the content, and returns for how many bytes the client may send others. */
-    int received(ByteBuf part, boolean last) {
+    void received(ByteBuf part, boolean last) {
         received = last;
-        return listener.received(part);
+        smallBytesLeft -= part.readableBytes();
+        if (last) {
+            stopReceiving();
+        } else if (smallBytesLeft < 0 && upload == null) {
+            upload = () -> session.openWindow(stream);
+            session.uploads().add(upload, UPLOADS);
+        }
+        listener.received(part);
+    }
+
+    private void endUpload() {
+        if (upload != null) {
+            session.uploads().remove(upload, UPLOADS);
+            upload = null;
+        }
+    }
+
+    CallWindow calls() {
+        return session.calls();
     }
 
     /** Returns whether the whole request has arrived. While the listener receives a part, it is the last one then. */
@@ -70,8 +98,11 @@ final class Http2Exchange extends Exchange {
     }
 
     void requestEnded() {
-        received = true;
-        charge().setReceiving(false);
+        if (!received) {
+            received = true;
+            stopReceiving();
+        }
+        endUpload();
         listener.complete();
     }
 
@@ -126,7 +157,10 @@ final class Http2Exchange extends Exchange {
         begun = true;
         ended = last;
         if (last && !received && stream.state().remoteSideOpen()) {
-            charge().cancelWhenClosed(session.discardRest(stream));
+            // The rest of the request is ignored for some time, because clients close connections with many resets.
+            charge().limitTime(Limit.REQUEST_TIME, DISCARD_SECONDS);
+            endUpload();
+            turns().add(() -> session.openWindow(stream));
         }
         return session.write(stream, part, last);
     }
@@ -164,11 +198,21 @@ final class Http2Exchange extends Exchange {
 
     @Override
     public boolean isWritable() {
-        return !closed && session.isWritable(stream);
+        boolean writable = !closed && session.isWritable(stream);
+        blocked |= !writable;
+        return writable;
     }
 
-    @Override
-    public void consumed(int bytes) {
+    void becameWritable() {
+        if (blocked) {
+            blocked = false;
+            // The listener may write, which is not possible while the flow controller is busy.
+            turns().add(listener::writable);
+        }
+    }
+
+    /** Lets the client send this many more bytes of a {@linkplain #expectStream stream}. */
+    void consumed(int bytes) {
         if (!closed) {
             session.consumed(stream, bytes);
         }
@@ -181,6 +225,7 @@ final class Http2Exchange extends Exchange {
     /** Called when the stream is closed, by either side. */
     void streamClosed() {
         closed = true;
+        endUpload();
         if (!ended) {
             ended = true;
             listener.canceled();

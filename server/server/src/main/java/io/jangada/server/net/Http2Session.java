@@ -7,7 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
-import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -29,8 +29,6 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +40,10 @@ import org.jspecify.annotations.Nullable;
  * much less time and memory for each call.
  */
 final class Http2Session extends Http2ConnectionHandler implements HttpSession {
-    private static final int MAX_HEADER_BYTES = 64 << 10;
-
     /** The calls of one connection at the same time. Clients wait with further ones. */
     private static final int MAX_STREAMS = 20_000;
 
-    /** The content that a client may send before the server has processed it. */
-    private static final int STREAM_WINDOW_BYTES = 256 << 10;
-
+    /** The content that can be on its way to the server. Streams have the default window of 64 KiB. */
     private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
     /**
@@ -64,14 +58,9 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     /** Clients cancel calls at their deadlines: all of them, each second, if the cluster has no leader. */
     private static final int RESET_SECONDS = 5;
 
-    private static final int MAX_RESETS = RESET_SECONDS * MAX_STREAMS;
-
     /** Headers with few values. Others could fill the table for compression, whose size the client chooses. */
     private static final Set<String> COMPRESSED_HEADERS =
             Set.of(":status", "content-type", "grpc-status", "grpc-accept-encoding");
-
-    /** The time in which a client must stop sending a request that has its response. */
-    private static final long DISCARD_SECONDS = 10;
 
     /** The time in which a client must close the connection after it has received all responses. */
     private static final long LINGER_MILLIS = 200;
@@ -79,6 +68,8 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     private final Http2Connection.PropertyKey exchangeKey;
     private final ConnectionParts client;
     private final ResponseBatch batch;
+    private final CallWindow calls;
+    private final CallWindow uploads;
     private @Nullable ChannelHandlerContext context;
     private @Nullable SslHandler tls;
     /** True while frames are read. Netty writes the responses to the socket after that. */
@@ -86,8 +77,6 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
 
     private boolean flushScheduled;
     private boolean pinged;
-    /** The next check of incomplete requests. */
-    private @Nullable Future<?> check;
 
     private Http2Session(
             Http2ConnectionDecoder decoder,
@@ -96,6 +85,8 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
             ConnectionParts client) {
         super(decoder, encoder, settings);
         this.client = client;
+        this.calls = new CallWindow(client.turns());
+        this.uploads = new CallWindow(client.turns());
         this.batch =
                 new ResponseBatch((Http2HeadersEncoder) encoder.configuration().headersConfiguration());
         this.exchangeKey = connection().newKey();
@@ -116,8 +107,7 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
         encoder.flowController().listener(stream -> {
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             if (exchange != null && encoder.flowController().isWritable(stream)) {
-                // The listener may write, which is not possible while the flow controller is busy.
-                channel().eventLoop().execute(exchange.listener()::writable);
+                exchange.becameWritable();
             }
         });
     }
@@ -135,19 +125,20 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
 
         @Override
         protected Http2Session build() {
-            Http2Connection connection = new DefaultHttp2Connection(true);
+            Http2Connection connection = new Http2Streams();
             connection
                     .remote()
                     .flowController(new DefaultHttp2RemoteFlowController(
                             connection, new UniformStreamByteDistributor(connection)));
+            // Streams that wait must not use up the window of the connection. The budget limits their sum.
+            connection.local().flowController(new DefaultHttp2LocalFlowController(connection, 0.5f, true));
             connection(connection);
             initialSettings(new Http2Settings()
-                    .initialWindowSize(STREAM_WINDOW_BYTES)
-                    .maxHeaderListSize(MAX_HEADER_BYTES)
+                    .maxHeaderListSize(Limit.HEADER_BYTES.value())
                     .maxConcurrentStreams(MAX_STREAMS));
             headerSensitivityDetector((name, value) -> !COMPRESSED_HEADERS.contains(name.toString()));
-            decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_SECONDS);
-            encoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_SECONDS);
+            decoderEnforceMaxRstFramesPerWindow(Limit.CONTROL_FRAMES.value(), RESET_SECONDS);
+            encoderEnforceMaxRstFramesPerWindow(Limit.CONTROL_FRAMES.value(), RESET_SECONDS);
             encoderEnforceMaxQueuedControlFrames(MAX_UNSENT_CONTROL_FRAMES);
             return super.build();
         }
@@ -164,6 +155,7 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
         context = added;
         tls = added.pipeline().get(SslHandler.class);
         added.pipeline().addBefore(added.name(), "batch", batch);
+        client.input().expectHttp2();
         client.sessions().opened(this);
         super.handlerAdded(added);
         Http2Stream whole = connection().connectionStream();
@@ -191,7 +183,13 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     public void channelRead(ChannelHandlerContext channel, Object bytes) throws Exception {
         reading = true;
         pinged = false;
+        Http2Streams streams = (Http2Streams) connection();
+        streams.startCounting();
         super.channelRead(channel, bytes);
+        if (streams.stopCounting()) {
+            client.account().refused(Limit.CONTROL_FRAMES);
+            Input.closeNow(channel());
+        }
     }
 
     @Override
@@ -216,18 +214,13 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     @Override
     public void channelInactive(ChannelHandlerContext channel) throws Exception {
         super.channelInactive(channel);
-        if (check != null) {
-            check.cancel(false);
-        }
         client.sessions().closed(this);
     }
 
     /** Checks with a ping whether a silent client still exists. */
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) throws Exception {
-        if (event == RequestTimer.LATE) {
-            Input.closeNow(channel());
-        } else if (!(event instanceof IdleStateEvent)) {
+        if (!(event instanceof IdleStateEvent)) {
             super.userEventTriggered(channel, event);
         } else if (pinged) {
             Input.closeNow(channel());
@@ -292,41 +285,26 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
         flushSoon();
     }
 
-    /**
-     * Ignores the rest of a request for some time instead of resetting its stream: clients close connections with many
-     * resets.
-     */
-    Future<?> discardRest(Http2Stream stream) {
-        return channel()
-                .eventLoop()
-                .schedule(() -> flushAndReset(stream, Http2Error.NO_ERROR), DISCARD_SECONDS, TimeUnit.SECONDS);
-    }
-
-    void flushAndReset(Http2Stream stream, Http2Error error) {
+    /** Sends what the client can receive now, and ends a stream. */
+    void flushAndReset(Http2Stream stream) {
+        flush(context());
         if (connection().stream(stream.id()) != null) {
-            flush(context());
+            Http2Error error = stream.state().localSideOpen() ? Http2Error.INTERNAL_ERROR : Http2Error.NO_ERROR;
             resetStream(context(), stream.id(), error.code(), context().newPromise());
+            // Netty would keep the stream until the client reads the reset.
+            stream.close();
             flushSoon();
         }
     }
 
-    /** Looks regularly for clients that have not sent a whole request. */
-    private void checkRequestsLater() {
-        if (check == null) {
-            check = channel()
-                    .eventLoop()
-                    .schedule(this::checkRequests, client.requestTime().toNanos(), TimeUnit.NANOSECONDS);
-        }
+    /** Returns the window of the single requests that the server executes. */
+    CallWindow calls() {
+        return calls;
     }
 
-    private void checkRequests() {
-        check = null;
-        forEachExchange((stream, exchange) -> {
-            if (stream.state().remoteSideOpen()) {
-                exchange.checkRequest();
-                checkRequestsLater();
-            }
-        });
+    /** Returns the window of the large requests that the client may send. */
+    CallWindow uploads() {
+        return uploads;
     }
 
     ChannelFuture write(Http2Stream stream, ByteBuf data) {
@@ -353,6 +331,18 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     void consumed(Http2Stream stream, int bytes) {
         try {
             if (decoder().flowController().consumeBytes(stream, bytes)) {
+                flushSoon();
+            }
+        } catch (Http2Exception e) {
+            onError(context(), true, e);
+        }
+    }
+
+    /** Lets the client send a request of any size. */
+    void openWindow(Http2Stream stream) {
+        try {
+            if (stream.state().remoteSideOpen()) {
+                decoder().flowController().incrementWindowSize(stream, Integer.MAX_VALUE / 2);
                 flushSoon();
             }
         } catch (Http2Exception e) {
@@ -392,13 +382,10 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
 
     /** Passes the frames of each stream to its exchange. */
     private final class Frames extends Http2FrameAdapter {
-        /** The first frame of a client contains its settings. */
         @Override
-        public void onSettingsRead(ChannelHandlerContext channel, Http2Settings settings) {
-            RequestTimer timer = channel.pipeline().get(RequestTimer.class);
-            if (timer != null) {
-                channel.pipeline().remove(timer);
-            }
+        public void onSettingsRead(ChannelHandlerContext unused, Http2Settings settings) {
+            client.input().decoded();
+            client.input().endTimeLimit();
         }
 
         @Override
@@ -428,15 +415,13 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             if (exchange == null) {
-                exchange = new Http2Exchange(Http2Session.this, client.account(), stream, headers);
+                exchange = new Http2Exchange(Http2Session.this, client, stream, headers);
                 stream.setProperty(exchangeKey, exchange);
                 client.sessions().exchangeBegins();
                 exchange.begin(client.routes());
             }
             if (last) {
                 exchange.requestEnded();
-            } else {
-                checkRequestsLater();
             }
         }
 
@@ -458,14 +443,13 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
             client.input().decoded();
             Http2Stream stream = connection().stream(streamId);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
-            int processed = data.readableBytes();
             if (exchange != null && !exchange.hasEnded()) {
-                processed = exchange.received(data, last);
+                exchange.received(data, last);
                 if (last) {
                     exchange.requestEnded();
                 }
             }
-            return processed + padding;
+            return padding;
         }
     }
 }

@@ -13,7 +13,6 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
@@ -50,9 +49,10 @@ public final class HttpServer implements AutoCloseable {
      * @throws RuntimeException or a checked exception of the network if an address cannot be used
      */
     public static HttpServer start(
-            EventLoopGroup eventLoops, List<HttpAddress> addresses, Routes routes, ClientLimits limits) {
+            EventLoopGroup eventLoops, List<HttpAddress> addresses, Routes routes, ClientBudget budget) {
         HttpServer server = new HttpServer();
-        limits.budget().tickWith(tick -> runAfter(ClientBudget.TICK_MILLIS, eventLoops.iterator(), tick));
+        budget.tickWith(tick -> runAfter(ClientBudget.TICK_MILLIS, eventLoops.iterator(), tick));
+        eventLoops.scheduleWithFixedDelay(budget::countSecond, 1, 1, TimeUnit.SECONDS);
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
                 .channel(channelType(eventLoops))
@@ -67,7 +67,7 @@ public final class HttpServer implements AutoCloseable {
             for (HttpAddress address : addresses) {
                 server.listening.add(bootstrap
                         .clone()
-                        .childHandler(server.new Connecting(address, routes, limits))
+                        .childHandler(server.new Connecting(address, routes, budget))
                         .bind(address.address())
                         .syncUninterruptibly()
                         .channel());
@@ -92,36 +92,33 @@ public final class HttpServer implements AutoCloseable {
     private final class Connecting extends ChannelInitializer<Channel> {
         private final HttpAddress address;
         private final Routes routes;
-        private final ClientLimits limits;
+        private final ClientBudget budget;
 
-        Connecting(HttpAddress address, Routes routes, ClientLimits limits) {
+        Connecting(HttpAddress address, Routes routes, ClientBudget budget) {
             this.address = address;
             this.routes = routes;
-            this.limits = limits;
+            this.budget = budget;
         }
 
         @Override
         protected void initChannel(Channel channel) {
             InetAddress remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-            Account account = limits.budget().open(remote, channel.eventLoop(), limits.connections());
+            Turns turns = new Turns(channel.eventLoop());
+            Account account = budget.open(remote, turns::addFirst);
             if (account == null) {
                 ByteBuf answer = EarlyAnswer.of("503 Service Unavailable", "The server has too many connections");
                 Lingering.close(channel.writeAndFlush(answer), LINGER_MILLIS);
                 return;
             }
             ConnectionParts client =
-                    new ConnectionParts(routes, sessions, account, new Input(account, channel), limits.request());
+                    new ConnectionParts(routes, sessions, account, turns, new Input(account, turns, channel));
             channel.pipeline().addLast(new IdleStateHandler(SILENCE_SECONDS, 0, 0));
             Consumer<ChannelPipeline> tls = address.tls();
             if (tls != null) {
                 channel.pipeline().addLast(new PlainTextAnswer());
                 tls.accept(channel.pipeline());
-                channel.pipeline()
-                        .get(SslHandler.class)
-                        .setHandshakeTimeoutMillis(limits.handshake().toMillis());
             }
-            channel.pipeline()
-                    .addLast(client.input(), new RequestTimer(limits.request()), new ProtocolDetector(client));
+            channel.pipeline().addLast(client.input(), new ProtocolDetector(client));
         }
     }
 

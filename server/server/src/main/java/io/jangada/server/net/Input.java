@@ -7,39 +7,47 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the bytes of a connection to its codec, in short turns and while there is memory for more requests. It also
- * charges the incomplete headers in the codec. Used on the event loop of the connection.
+ * Passes the bytes of a connection to its codec, in its {@link Turns} and while there is memory for more requests. It
+ * also limits the memory and the time for incomplete headers. Used on the event loop of the connection.
  */
 final class Input extends ChannelDuplexHandler {
     /** The codec may hold a frame or ordinary headers without a charge. */
     private static final long FREE_BYTES = 32 << 10;
 
-    /** Other connections are served after this time, because a few bytes can cause much work. */
-    private static final long TURN_NANOS = 2_000_000;
+    /** Short headers of HTTP/1.1 need objects of this many times their size. */
+    private static final int HEADER_GROWTH = 16;
 
     private final Account account;
+    private final Turns turns;
+    private final Channel channel;
     private final Charge codec;
     /** The bytes that wait. Meanwhile, no others are read from the socket. */
     private final Queue<ByteBuf> unread = new ArrayDeque<>(2);
 
-    private final Runnable resume = this::resume;
-    private @Nullable ChannelHandlerContext context;
-    private int growth = 1;
     private long heldBytes;
-    private boolean charged;
+    private long chargedBytes;
+    private boolean http2;
+    private boolean timed;
     private boolean suspended;
 
-    Input(Account account, Channel channel) {
+    Input(Account account, Turns turns, Channel channel) {
         this.account = account;
-        this.codec = account.charge(() -> closeNow(channel));
+        this.turns = turns;
+        this.channel = channel;
+        this.codec = account.charge(this::revoke);
         channel.closeFuture().addListener(closed -> {
             codec.close();
             account.close();
         });
+    }
+
+    private void revoke(Limit limit) {
+        if (limit == Limit.REQUEST_TIME && !http2) {
+            channel.pipeline().context(this).writeAndFlush(EarlyAnswer.late());
+        }
+        closeNow(channel);
     }
 
     /** Closes a connection. Netty's method would wait until the client has received everything. */
@@ -47,9 +55,9 @@ final class Input extends ChannelDuplexHandler {
         channel.unsafe().close(channel.unsafe().voidPromise());
     }
 
-    /** Adapts to a codec whose objects are up to {@code factor} times as large as their bytes. */
-    void setGrowth(int factor) {
-        growth = factor;
+    /** Adapts to HTTP/2, where only the first frame has a time limit here: later bytes may belong to no request. */
+    void expectHttp2() {
+        http2 = true;
     }
 
     /** Records that the codec has passed on all previous bytes. */
@@ -57,73 +65,73 @@ final class Input extends ChannelDuplexHandler {
         heldBytes = 0;
     }
 
+    /** Ends the time for the current bytes. With HTTP/1.1, the next byte starts it again. */
+    void endTimeLimit() {
+        timed = false;
+        codec.endTimeLimit();
+    }
+
     /** Stops or continues reading. */
     void setSuspended(boolean value) {
-        boolean before = suspended;
-        suspended = value;
-        if (before && !value && context != null) {
+        if (suspended && !value) {
             // Not at once, because the codec may be in the middle of a write.
-            context.executor().execute(resume);
+            turns.add(this::pass);
         }
+        suspended = value;
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext channel, Object bytes) {
-        context = channel;
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
         unread.add((ByteBuf) bytes);
-        pass(channel);
     }
 
-    private void resume() {
-        if (context != null) {
-            pass(context);
-            context.fireChannelReadComplete();
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        turns.start(this::pass);
+        channel.config().setAutoRead(unread.isEmpty());
+    }
+
+    private void pass() {
+        ChannelHandlerContext context = channel.pipeline().context(this);
+        if (context == null) {
+            return; // The connection is closed.
         }
-    }
-
-    private void pass(ChannelHandlerContext channel) {
-        long startNanos = System.nanoTime();
-        while (!suspended && !unread.isEmpty()) {
-            if (System.nanoTime() - startNanos > TURN_NANOS) {
-                // Unlike an ordinary task, this one runs after the event loop has looked at its sockets.
-                channel.executor().schedule(resume, 0, TimeUnit.NANOSECONDS);
+        while (channel.isOpen() && !suspended && !unread.isEmpty()) {
+            if (!turns.hasTime()) {
+                turns.add(this::pass);
                 break;
             }
-            int size = account.admit(unread.element().readableBytes(), resume);
+            int size = account.admit(unread.element().readableBytes(), this::pass);
             if (size < 0) {
                 break;
             }
-            ByteBuf piece = unread.element().readableBytes() > size
-                    ? unread.element().readRetainedSlice(size)
-                    : unread.remove();
-            heldBytes += (long) growth * piece.readableBytes();
-            channel.fireChannelRead(piece);
-            chargeCodec(heldBytes - FREE_BYTES);
+            if (!timed && !http2) {
+                timed = true;
+                codec.limitTime(Limit.REQUEST_TIME, Limit.REQUEST_TIME.value());
+            }
+            heldBytes += (long) size * (http2 ? 1 : HEADER_GROWTH);
+            boolean whole = size == unread.element().readableBytes();
+            context.fireChannelRead(whole ? unread.remove() : unread.element().readRetainedSlice(size));
+            long bytes = Math.max(0, heldBytes - FREE_BYTES);
+            codec.setReceiving(bytes > 0);
+            codec.add(Use.REQUESTS, bytes - chargedBytes);
+            chargedBytes = bytes;
         }
-        channel.channel().config().setAutoRead(unread.isEmpty());
-    }
-
-    private void chargeCodec(long bytes) {
-        if (charged || bytes > 0) {
-            charged = bytes > 0;
-            codec.setReceiving(charged);
-            long unused = codec.release(Use.REQUESTS);
-            codec.add(Use.REQUESTS, Math.max(0, bytes));
-        }
+        channel.config().setAutoRead(unread.isEmpty());
+        context.fireChannelReadComplete();
     }
 
     /** Netty's decoders ask for more bytes even if automatic reading is off. */
     @Override
-    public void read(ChannelHandlerContext channel) {
+    public void read(ChannelHandlerContext context) {
         if (unread.isEmpty()) {
-            channel.read();
+            context.read();
         }
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext channel) {
+    public void handlerRemoved(ChannelHandlerContext context) {
         unread.forEach(ByteBuf::release);
         unread.clear();
-        channel.fireChannelInactive();
     }
 }

@@ -26,32 +26,31 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
 
     private final ServerMethodDefinition<Q, A> definition;
     private final MethodDescriptor<Q, A> method;
-    private final GrpcLimits limits;
+    private final CallRules limits;
+    private final Exchange exchange;
     private final Charge charge;
     private final JsonCall<Q, A> call;
     private final ByteBuf body = Unpooled.buffer(0);
-    private int chargedBytes;
     /** The reason why the rest of the body is discarded. Many clients read no response before they have sent it. */
     private @Nullable Status rejection;
 
     private boolean started;
 
-    JsonRequest(Exchange exchange, ServerMethodDefinition<Q, A> definition, GrpcLimits limits) {
+    JsonRequest(Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules limits) {
         this.definition = definition;
         this.method = definition.getMethodDescriptor();
         this.limits = limits;
+        this.exchange = exchange;
         this.charge = exchange.charge();
         this.call = new JsonCall<>(method, exchange);
     }
 
     @Override
-    public int received(ByteBuf part) {
-        int size = part.readableBytes();
-        charge.moved(size);
+    public void received(ByteBuf part) {
+        charge.moved(part.readableBytes());
         if (rejection == null) {
             step(() -> append(part));
         }
-        return size;
     }
 
     private void append(ByteBuf part) {
@@ -62,21 +61,16 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
             charge.refused(Limit.REQUEST_BYTES);
             throw ServerError.REQUEST_TOO_LARGE.status().asRuntimeException();
         }
-        if (before <= GrpcLimits.ANONYMOUS_BYTES && after > GrpcLimits.ANONYMOUS_BYTES) {
+        if (before <= CallRules.ANONYMOUS_BYTES && after > CallRules.ANONYMOUS_BYTES) {
             limits.credentials().accept(method.getFullMethodName());
         }
-        body.writeBytes(part);
-        chargeBody();
-    }
-
-    private void chargeBody() {
-        charge.add(Use.REQUESTS, body.capacity() - chargedBytes);
-        chargedBytes = body.capacity();
+        int capacity = body.capacity();
+        charge.add(Use.REQUESTS, body.writeBytes(part).capacity() - capacity);
     }
 
     private void discardBody() {
+        charge.add(Use.REQUESTS, -body.capacity());
         body.clear().capacity(0);
-        chargeBody();
     }
 
     private void step(Runnable step) {
@@ -92,7 +86,7 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
 
     @Override
     public void complete() {
-        withMemory((long) CONVERSION_GROWTH * body.readableBytes());
+        exchange.turns().add(() -> withMemory((long) CONVERSION_GROWTH * body.readableBytes()));
     }
 
     private void withMemory(long bytes) {
@@ -119,7 +113,7 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
         }
         charge.add(Use.WORK, Math.min(0, needed - workBytes));
         discardBody();
-        GrpcLimits.admit(method, charge);
+        CallRules.admit(method, charge);
         List<Q> requests = JsonRequests.parse(method, messages);
         started = true;
         call.begin(definition.getServerCallHandler().startCall(call, new Metadata()), requests);
@@ -127,9 +121,9 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
 
     /** A request that has been passed on may have taken effect, so its client must not get a rejection. */
     @Override
-    public void revoked() {
+    public void revoked(ServerError error) {
         if (!started) {
-            call.end(ServerError.TOO_MANY_REQUESTS.status());
+            call.end(error.status());
         }
     }
 
@@ -141,12 +135,6 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
     @Override
     public void canceled() {
         call.canceled();
-    }
-
-    @Override
-    public void late() {
-        charge.refused(Limit.REQUEST_TIME);
-        call.end(ServerError.TIMED_OUT.status());
     }
 
     @Override

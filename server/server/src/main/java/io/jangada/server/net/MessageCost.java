@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the fields of a request and computes its memory from its bytes alone, and parses it after that. */
 final class MessageCost {
-    private static final int MAX_FIELDS = 100_000;
-
     /** More than the store allows. Only transactions can be nested, and each needs two levels. */
     private static final int MAX_LEVELS = 300;
 
@@ -116,7 +114,7 @@ final class MessageCost {
     private void count(int more, int eachBytes, int level) {
         fields += more;
         bytes += (long) more * eachBytes;
-        if (fields > MAX_FIELDS || level > MAX_LEVELS || bytes > charge.maxBytes()) {
+        if (fields > Limit.REQUEST_FIELDS.value() || level > MAX_LEVELS || bytes > charge.maxBytes()) {
             charge.refused(Limit.REQUEST_FIELDS);
             boolean transaction = root.getName().equals("TxnRequest");
             throw (transaction ? ServerError.statusOf(KvError.TOO_MANY_OPS) : ServerError.REQUEST_TOO_LARGE.status())

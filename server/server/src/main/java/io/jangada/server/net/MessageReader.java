@@ -21,7 +21,7 @@ final class MessageReader<Q> {
     private final Exchange exchange;
     private final Charge charge;
     private final MethodDescriptor<Q, ?> method;
-    private final GrpcLimits limits;
+    private final CallRules limits;
 
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     /** The capacity of {@code bytes} if this object owns them, otherwise 0. */
@@ -32,7 +32,7 @@ final class MessageReader<Q> {
     private boolean waiting;
     private boolean identified;
 
-    MessageReader(Exchange exchange, MethodDescriptor<Q, ?> method, GrpcLimits limits) {
+    MessageReader(Exchange exchange, MethodDescriptor<Q, ?> method, CallRules limits) {
         this.exchange = exchange;
         this.charge = exchange.charge();
         this.method = method;
@@ -97,20 +97,24 @@ final class MessageReader<Q> {
                             + limits.maxMessageBytes() + ")")
                     .asRuntimeException();
         }
-        if (messageBytes > GrpcLimits.ANONYMOUS_BYTES && !identified) {
+        if (messageBytes > CallRules.ANONYMOUS_BYTES && !identified) {
             limits.credentials().accept(method.getFullMethodName());
             identified = true;
         }
     }
 
     /**
-     * Parses and removes the next message, which is complete. Returns null if there is no memory for it yet.
+     * Parses and removes the next message, which is complete. Returns null if there is no time or memory for it yet.
      *
-     * @param retry called when there is memory after the result was null
+     * @param retry called when the wait is over after the result was null
      */
     @Nullable
     Q next(Runnable retry) {
         if (waiting) {
+            return null;
+        }
+        if (workBytes == 0 && !exchange.turns().hasTime()) {
+            exchange.turns().add(waitFor(retry));
             return null;
         }
         int size = (int) nextBytes();
@@ -119,17 +123,26 @@ final class MessageReader<Q> {
         if (workBytes == 0) {
             workBytes = MessageCost.of(method, message, charge);
             // An empty message causes work too, so it also waits while the budget is full.
-            waiting = !charge.tryAdd(Use.WORK, workBytes);
-        }
-        if (waiting) {
-            charge.await(workBytes, () -> {
-                waiting = false;
-                retry.run();
-            });
-            return null;
+            if (!charge.tryAdd(Use.WORK, workBytes)) {
+                charge.await(workBytes, waitFor(retry));
+                return null;
+            }
         }
         bytes.skipBytes(size);
         return MessageCost.parse(method, message);
+    }
+
+    private Runnable waitFor(Runnable retry) {
+        waiting = true;
+        return () -> {
+            waiting = false;
+            retry.run();
+        };
+    }
+
+    /** Returns whether the next message waits for time or memory. */
+    boolean isWaiting() {
+        return waiting;
     }
 
     /** Releases the memory of the message that was just parsed. */
@@ -140,7 +153,7 @@ final class MessageReader<Q> {
 
     private ByteBuf decompressed(ByteBuf content) {
         try (InputStream unzipped = new GZIPInputStream(new ByteBufInputStream(content))) {
-            byte[] start = unzipped.readNBytes(GrpcLimits.ANONYMOUS_BYTES + 1);
+            byte[] start = unzipped.readNBytes(CallRules.ANONYMOUS_BYTES + 1);
             requireAllowed(start.length);
             byte[] rest = unzipped.readNBytes(limits.maxMessageBytes() + 1 - start.length);
             requireAllowed((long) start.length + rest.length);

@@ -12,8 +12,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** Each HTTP/2 connection begins with these bytes, which no request of HTTP/1.1 does. */
     private static final byte[] HTTP2 = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
-    private static final long LINGER_MILLIS = 200;
-
     private final ConnectionParts connection;
 
     ProtocolDetector(ConnectionParts connection) {
@@ -25,8 +23,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         int count = Math.min(bytes.readableBytes(), HTTP2.length);
         for (int i = 0; i < count; i++) {
             if (bytes.getByte(bytes.readerIndex() + i) != HTTP2[i]) {
-                RequestTimer timer = context.pipeline().get(RequestTimer.class);
-                context.pipeline().addAfter(context.name(), "session", new Http1Session(connection, timer));
+                context.pipeline().addAfter(context.name(), "session", new Http1Session(connection));
                 context.pipeline().replace(this, "codec", Http1Session.codec());
                 return;
             }
@@ -41,8 +38,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof IdleStateEvent) {
             context.close();
-        } else if (event == RequestTimer.LATE) {
-            Lingering.close(context.writeAndFlush(EarlyAnswer.LATE.duplicate()), LINGER_MILLIS);
         } else {
             super.userEventTriggered(context, event);
         }

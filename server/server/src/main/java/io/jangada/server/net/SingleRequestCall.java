@@ -3,24 +3,32 @@ package io.jangada.server.net;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
 
 /** A call with one request. The request is parsed and the service starts when it is the call's turn. */
 final class SingleRequestCall<Q, A> extends GrpcCall<Q, A> {
-    private boolean complete;
-    private @Nullable CallWindow window;
+    /** The calls of a connection that are executed at the same time: enough to keep the server busy. */
+    private static final int WINDOW = 1_000;
 
-    SingleRequestCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, GrpcLimits limits) {
+    /** The window while the server is busy, so that many connections cannot fill the queues of all. */
+    private static final int BUSY_WINDOW = 8;
+
+    /** A canceled call counts for this time, in which the server probably completes its work. */
+    private static final long CANCELED_MILLIS = 100;
+
+    private final Runnable execute = this::execute;
+    private boolean complete;
+    private boolean inWindow;
+
+    SingleRequestCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules limits) {
         super(exchange, definition, limits);
     }
 
     @Override
-    public int received(ByteBuf part) {
-        int received = part.readableBytes();
+    public void received(ByteBuf part) {
         if (!isClosed()) {
             pass(() -> read(part));
         }
-        return received;
     }
 
     private void read(ByteBuf part) {
@@ -45,18 +53,22 @@ final class SingleRequestCall<Q, A> extends GrpcCall<Q, A> {
         complete = true;
         if (!reader().hasNext()) {
             end(TRUNCATED);
-        } else if (GrpcLimits.isLasting(getMethodDescriptor())) {
+        } else if (CallRules.isLasting(getMethodDescriptor())) {
             execute();
         } else {
-            window = CallWindow.of(channel(), limits().busy());
-            window.add(this);
+            inWindow = true;
+            exchange().calls().add(execute, window());
         }
     }
 
+    private int window() {
+        return limits().busy().getAsBoolean() ? BUSY_WINDOW : WINDOW;
+    }
+
     /** Executes a call whose turn has come, as soon as there is memory for it. */
-    void execute() {
+    private void execute() {
         pass(() -> {
-            Q message = isClosed() ? null : reader().next(this::execute);
+            Q message = isClosed() ? null : reader().next(execute);
             if (message != null) {
                 reader().close();
                 Listener<Q> service = start();
@@ -71,18 +83,17 @@ final class SingleRequestCall<Q, A> extends GrpcCall<Q, A> {
     public void request(int count) {}
 
     @Override
-    public void late() {
-        charge().refused(Limit.REQUEST_TIME);
-        end(ServerError.TIMED_OUT.status());
-    }
-
-    @Override
     void release() {
         super.release();
-        CallWindow entered = window;
-        window = null;
-        if (entered != null) {
-            entered.remove(this);
+        if (inWindow && isCancelled() && !exchange().calls().isWaiting(execute)) {
+            eventLoop().schedule(this::leaveWindow, CANCELED_MILLIS, TimeUnit.MILLISECONDS);
+        } else if (inWindow) {
+            leaveWindow();
         }
+        inWindow = false;
+    }
+
+    private void leaveWindow() {
+        exchange().calls().remove(execute, window());
     }
 }

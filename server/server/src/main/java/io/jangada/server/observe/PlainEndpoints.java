@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class PlainEndpoints {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
+    /** The memory with which a response begins. It is charged in full while it is sent. */
+    private static final long RESPONSE_BYTES = 10 << 10;
+
     private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
 
     private final Backend backend;
@@ -65,7 +68,8 @@ public final class PlainEndpoints {
             return null;
         }
         if (exchange.method().equals("GET") || exchange.method().equals("HEAD")) {
-            exchange.respond(endpoint.apply(exchange));
+            // A connection gets one response also while memory is short, but not many unread ones.
+            exchange.charge().withWork(RESPONSE_BYTES, () -> exchange.respond(endpoint.apply(exchange)));
         } else {
             exchange.respond(Response.methodNotAllowed("GET"));
         }

@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.etcd.election.LeaderRequest;
 import io.jangada.etcd.rpc.AuthGrpc;
 import io.jangada.etcd.rpc.AuthRoleAddRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchProgressRequest;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.Alarm;
+import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
@@ -29,9 +36,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Makes a server owe more responses than fit into its budget, mostly one large item to many clients. */
 class ManyResponsesTest {
@@ -91,6 +102,81 @@ class ManyResponsesTest {
         assertBoundedUntilClientsAreRevoked();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Maintenance/Alarm", "Maintenance/Status", "Cluster/MemberList", "/jangada.admin.Admin/State"})
+    void listsWaitForMemory(String method) throws IOException, InterruptedException {
+        for (int i = 0; i < 1_000; i++) {
+            Alarm alarm = new Alarm(Long.MAX_VALUE - i, Alarm.Type.CORRUPT, "");
+            port.node()
+                    .propose(KvCommands.encode(new AlarmChangeRequest(true, alarm)))
+                    .join();
+        }
+        port.node().become(manyMembers());
+        Charge others = fillBudget();
+        Socket socket;
+        try (others) {
+            socket = call(method, new byte[0]);
+            await("a waiting list", budget::hasWaiting);
+        }
+        awaitMessage(socket);
+    }
+
+    @Test
+    void aConnectionGetsTheMetricsOnceWhileTheBudgetIsFull() throws IOException, InterruptedException {
+        Http2Frames frames = new Http2Frames().begin().setting((char) 4, 1);
+        Socket socket = connect();
+        Charge others = fillBudget();
+        try (others) {
+            socket.getOutputStream()
+                    .write(frames.get(1, "/metrics").get(3, "/metrics").toByteArray());
+            awaitMessage(socket);
+            await("the second request", budget::hasWaiting);
+        }
+        awaitMessage(socket);
+    }
+
+    /** The server handles no requests of a stream whose client cannot receive. */
+    @Test
+    void streamsThatKeepRequestsWaitingAreRevoked() throws IOException, InterruptedException {
+        Http2Frames frames = new Http2Frames().begin().setting((char) 4, 0);
+        for (int stream = 1; stream < 20; stream += 2) {
+            frames.headers(stream, "Watch/Watch").data(stream, new byte[15_000]);
+        }
+        connect().getOutputStream().write(frames.toByteArray());
+        try (Charge other = otherClient()) {
+            await("ten streams", () -> budget.usedBytes(Use.REQUESTS) >= 150_000);
+            other.await(2 * budget.limitBytes(), () -> {});
+            await("a revoked stream", () -> budget.refusals(Limit.STALLED_CLIENT) > 0);
+        }
+    }
+
+    private static Membership manyMembers() {
+        TreeMap<NodeId, MemberInfo> info = new TreeMap<>(TestPort.members(0x9).info());
+        for (int id = 1; id <= 10; id++) {
+            info.put(NodeId.of(id), MemberInfo.at("peers=http://a:1 clients=http://b:1" + ",http://b:1".repeat(300)));
+        }
+        return new Membership(List.copyOf(info.keySet()), List.of(), List.of(), new TreeMap<>(), info, 0x9);
+    }
+
+    /** Netty closes a stream only after its reset is sent, which such a client prevents. */
+    @Test
+    void revokedCallsFreeTheirMemoryAlthoughTheClientDoesNotReadItsSocket() throws IOException, InterruptedException {
+        put(LARGE_BYTES);
+        RangeRequest get = RangeRequest.newBuilder().setKey(KEY).build();
+        Http2Frames frames = new Http2Frames().begin().setting((char) 4, Integer.MAX_VALUE);
+        for (int i = 0; i < 20; i++) {
+            frames.headers(2 * i + 1, "KV/Range").request(2 * i + 1, get.toByteArray());
+        }
+        connect().getOutputStream().write(frames.toByteArray());
+        await("a revoked call", () -> budget.refusals(Limit.STALLED_CLIENT) > 0);
+        try (Charge other = otherClient()) {
+            AtomicBoolean served = new AtomicBoolean();
+            other.await(budget.limitBytes() / 4 * 3, () -> served.set(true));
+            await("free memory", served::get);
+        }
+    }
+
     @Test
     void aWatchThatWaitsForMemoryKeepsItsOrder() throws InterruptedException {
         put(100_000);
@@ -143,9 +229,13 @@ class ManyResponsesTest {
         }
     }
 
+    private Charge otherClient() {
+        return requireNonNull(budget.open(InetAddress.getLoopbackAddress(), Runnable::run))
+                .charge(limit -> {});
+    }
+
     private Charge fillBudget() {
-        Charge charge = requireNonNull(budget.open(InetAddress.getLoopbackAddress(), Runnable::run, 100))
-                .charge(() -> {});
+        Charge charge = otherClient();
         charge.add(Use.WORK, 2 * budget.limitBytes());
         return charge;
     }

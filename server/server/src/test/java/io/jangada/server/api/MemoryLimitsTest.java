@@ -37,7 +37,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -231,6 +233,21 @@ class MemoryLimitsTest {
         assertThat(port.memory().usedBytes(Use.REQUESTS)).isBetween(100_000L, 400_000L);
         assertThat(port.memory().refusals(Limit.STALLED_CLIENT)).isZero();
         begun.forEach(HttpRequestWriter::abort);
+        assertAllMemoryFree();
+    }
+
+    /** The client sends all requests at the same speed, unless flow control stops some. */
+    @Test
+    void concurrentLargeWritesOfOneConnectionWait() throws Exception {
+        KVGrpc.KVFutureStub stub = port.client().factory(connection).build(KVGrpc.KVFutureStub.class);
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(bytes("a"))
+                .setValue(ByteString.copyFrom(new byte[MIB]))
+                .build();
+        fill(1);
+        for (Future<?> write : Stream.generate(() -> stub.put(put)).limit(50).toList()) {
+            assertThat(write.get()).isNotNull();
+        }
         assertAllMemoryFree();
     }
 

@@ -39,8 +39,7 @@ public final class TestPort implements AutoCloseable {
     private final FakeNode<KvResponse> node = new FakeNode<>(SELF, store);
     private final ReadPool readPool = new ReadPool(2, 100);
     private final ClientBudget memory;
-    private final AccessControl access =
-            new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5))), false);
+    private final AccessControl access;
     private final ClientPort port;
 
     public TestPort() {
@@ -59,6 +58,7 @@ public final class TestPort implements AutoCloseable {
 
     private TestPort(ClientBudget memory, WebOrigins webOrigins) {
         this.memory = memory;
+        this.access = new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory), false);
         store.responses().enable();
         node.become(members(0x9));
         ClusterView clusterView = new ClusterView(

@@ -10,13 +10,16 @@ import io.grpc.stub.ServerCalls;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
+import io.jangada.server.config.ServerLimits;
+import io.jangada.server.config.WebOrigins;
+import io.jangada.server.net.CallRules;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
-import io.jangada.server.net.ClientLimits;
-import io.jangada.server.net.GrpcLimits;
 import io.jangada.server.net.GrpcServices;
 import io.jangada.server.net.HttpAddress;
 import io.jangada.server.net.HttpServer;
+import io.jangada.server.net.Limit;
+import io.jangada.server.net.ServerException;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -36,7 +39,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that a call ends with an error that explains it, wherever and with whatever exception it fails. */
 class UnaryCallTest {
     private final ClientBudget memory = ClientBudget.ofThisMachine();
-    private final CallLimits limits = new CallLimits(Duration.ofSeconds(5), Duration.ZERO);
+    private final ServerLimits limits =
+            new ServerLimits(Duration.ofSeconds(5), Duration.ZERO, 1 << 20, 100, Duration.ZERO, WebOrigins.NONE, 0);
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private @Nullable HttpServer server;
 
@@ -102,6 +106,16 @@ class UnaryCallTest {
     }
 
     @Test
+    void aWriteWhoseResponseGetsNoMemoryInTimeHasAnUnknownOutcome() {
+        KVGrpc.KVBlockingStub kv = serve(KVGrpc.getPutMethod(), call -> {
+            call.executed();
+            call.fail(new ServerException(Limit.MEMORY_WAIT));
+        });
+        assertThatThrownBy(() -> kv.put(PutRequest.getDefaultInstance()))
+                .hasMessage("UNAVAILABLE: etcdserver: request timed out");
+    }
+
+    @Test
     void anExceptionBeforeTheCallBeginsIsReturnedToTheClient() {
         KVGrpc.KVBlockingStub kv = serve(KVGrpc.getPutMethod(), call -> {
             throw new NoClassDefFoundError("io/jangada/Missing");
@@ -148,12 +162,12 @@ class UnaryCallTest {
                                 (request, observer) -> service.accept(UnaryCall.begin("put", observer, limits))))
                 .build();
         GrpcServices services = new GrpcServices(
-                name -> puts, new GrpcLimits(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf));
+                name -> puts, new CallRules(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf));
         server = HttpServer.start(
                 eventLoops,
                 List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
                 exchange -> Objects.requireNonNull(services.begin(exchange)),
-                ClientLimits.ofThisMachine(memory));
+                memory);
         return GrpcClients.builder("gproto+h2c://127.0.0.1:" + server.port())
                 .responseTimeout(Duration.ofSeconds(10))
                 .build(KVGrpc.KVBlockingStub.class);

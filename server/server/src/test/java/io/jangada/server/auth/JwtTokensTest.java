@@ -9,6 +9,8 @@ import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.User;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ServerException;
 import io.jangada.transport.x509.Der;
 import java.io.IOException;
@@ -48,6 +50,7 @@ class JwtTokensTest {
     private static final int RSA_HEADER = 26;
 
     private final Path folder;
+    private final ClientBudget budget = new ClientBudget(1 << 20);
     private final TestClock clock = new TestClock();
 
     JwtTokensTest(@TempDir Path folder) {
@@ -81,7 +84,8 @@ class JwtTokensTest {
     }
 
     private JwtTokens tokens(String method, @Nullable Path publicKey, @Nullable Path privateKey) {
-        return JwtTokens.of(new TokenSettings.Jwt(method, publicKey, privateKey), Duration.ofSeconds(100), clock);
+        return JwtTokens.of(
+                new TokenSettings.Jwt(method, publicKey, privateKey), Duration.ofSeconds(100), clock, budget);
     }
 
     @ParameterizedTest
@@ -104,6 +108,7 @@ class JwtTokensTest {
         assertThat(checking.check(token, AuthState.EMPTY)).isEqualTo(CLAIMS);
         assertThat(checking.check(token, AuthState.EMPTY)).isEqualTo(CLAIMS);
         assertThat(checking.check(token.replace("ey", "eY"), AuthState.EMPTY)).isNull();
+        assertThat(budget.usedBytes(Use.LASTING)).as("one checked token").isBetween(200L, 399L);
         assertThatThrownBy(() -> checking.issue(CLAIMS, AuthState.EMPTY))
                 .isInstanceOf(ServerException.class)
                 .hasMessageContaining("no priv-key");

@@ -8,6 +8,8 @@ import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.KvRequest;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -21,8 +23,9 @@ class SimpleTokensTest {
 
     private final KeyValueStore store = KeyValueStore.inMemory();
     private final TestClock clock = new TestClock();
-    private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(100), clock);
-    private final SimpleTokens ofOtherMember = new SimpleTokens(Duration.ofSeconds(100), clock);
+    private final ClientBudget budget = new ClientBudget(1 << 20);
+    private final SimpleTokens tokens = new SimpleTokens(Duration.ofSeconds(100), clock, budget);
+    private final SimpleTokens ofOtherMember = new SimpleTokens(Duration.ofSeconds(100), clock, budget);
 
     @BeforeEach
     void enable() {
@@ -107,5 +110,15 @@ class SimpleTokensTest {
     void aClusterWithoutAKeyGetsOneBeforeTheFirstToken() {
         assertThat(tokens.preparation(state())).isEmpty();
         assertThat(tokens.preparation(AuthState.EMPTY)).get().isInstanceOf(AuthRequest.SetTokenKey.class);
+    }
+
+    @Test
+    void aUsedTokenIsChargedOnceUntilItIsExtended() {
+        String token = tokens.issue(CLAIMS, state());
+        clock.advance(60);
+        assertThat(List.of(token, token)).allMatch(same -> tokens.check(same, state()) != null);
+        assertThat(budget.usedBytes(Use.LASTING)).isBetween(50L, 150L);
+        assertThat(tokens.extension()).isPresent();
+        assertThat(budget.usedBytes(Use.LASTING)).isZero();
     }
 }

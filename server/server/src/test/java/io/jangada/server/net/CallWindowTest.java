@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +43,7 @@ class CallWindowTest {
             eventLoops,
             List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
             exchange -> Objects.requireNonNull(services.begin(exchange)),
-            new ClientLimits(new ClientBudget(256 << 20), 10, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientBudget(256 << 20));
 
     private GrpcServices services() {
         KVGrpc.KVImplBase kv = new KVGrpc.KVImplBase() {
@@ -62,7 +61,7 @@ class CallWindowTest {
         };
         return new GrpcServices(
                 Map.of(KVGrpc.SERVICE_NAME, kv.bindService(), WatchGrpc.SERVICE_NAME, watch.bindService())::get,
-                new GrpcLimits(1_000, method -> {}, () -> busy, (call, failure) -> Status.INTERNAL));
+                new CallRules(1_000, method -> {}, () -> busy, (call, failure) -> Status.INTERNAL));
     }
 
     private static final class Ignoring implements StreamObserver<WatchRequest> {

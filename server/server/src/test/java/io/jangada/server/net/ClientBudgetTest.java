@@ -26,7 +26,7 @@ class ClientBudgetTest {
 
     private Account connect(int address) throws UnknownHostException {
         InetAddress remote = InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) address});
-        return requireNonNull(budget.open(remote, tasks::add, 10_000));
+        return requireNonNull(budget.open(remote, tasks::add));
     }
 
     private void runTasks() {
@@ -43,7 +43,7 @@ class ClientBudgetTest {
     }
 
     private static long fill(Account account, Use use, long step) {
-        Charge charge = account.charge(() -> {});
+        Charge charge = account.charge(limit -> {});
         long bytes = 0;
         while (charge.tryAdd(use, step)) {
             bytes += step;
@@ -63,7 +63,7 @@ class ClientBudgetTest {
         Upload(Account account, long bytes) {
             this.account = account;
             this.missing = bytes;
-            this.charge = account.charge(this::revoke);
+            this.charge = account.charge(limit -> revoke());
             charge.setReceiving(true);
         }
 
@@ -113,7 +113,7 @@ class ClientBudgetTest {
             added = fill(connect(1), use, 100_000);
         } while (added > 0);
         assertThat(fill(connect(2), use, 100_000)).isPositive();
-        connect(3).charge(() -> {}).add(use, 64 * MIB);
+        connect(3).charge(limit -> {}).add(use, 64 * MIB);
         assertThat(fill(small, use, 1_000)).as("the allowance").isEqualTo(16_000);
     }
 
@@ -183,7 +183,7 @@ class ClientBudgetTest {
     void aClientIsNotStalledWhileTheServerReadsItSlowly() throws Exception {
         Upload slow = new Upload(connect(1), 0);
         slow.charge.add(Use.REQUESTS, 4 * MIB);
-        connect(1).charge(() -> {}).await(100 * MIB, () -> {});
+        connect(1).charge(limit -> {}).await(100 * MIB, () -> {});
         for (int piece = 0; piece < 800; piece++) {
             assertThat(slow.account.admit(PIECE, () -> {})).isEqualTo(1024);
             slow.charge.moved(1024);
@@ -197,8 +197,8 @@ class ClientBudgetTest {
     @Test
     void everyWaitEndsAndWatchesAreNotRevoked() throws Exception {
         List<String> revoked = new ArrayList<>();
-        connect(1).charge(() -> revoked.add("watches")).add(Use.LASTING, 30 * MIB);
-        connect(1).charge(() -> revoked.add("work")).add(Use.WORK, 33 * MIB);
+        connect(1).charge(limit -> revoked.add("watches")).add(Use.LASTING, 30 * MIB);
+        connect(1).charge(limit -> revoked.add("work")).add(Use.WORK, 33 * MIB);
         Upload waiting = new Upload(connect(1), PIECE).sendAll();
         ticks(200);
         assertThat(waiting.revoked).isFalse();
@@ -225,7 +225,7 @@ class ClientBudgetTest {
     @Test
     void detachedWorkOutlivesItsCallAndItsConnection() throws Exception {
         Account account = connect(1);
-        Charge call = account.charge(() -> {});
+        Charge call = account.charge(limit -> {});
         call.add(Use.WORK, MIB);
         Charge work = call.detachWork();
         call.close();

@@ -34,8 +34,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -113,6 +115,25 @@ class ClientTlsTest {
     @AfterEach
     void close() {
         member.close();
+    }
+
+    @Test
+    void anIncompleteRecordIsCharged() throws Exception {
+        try (ClientPort port = open(false)) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.number())) {
+                socket.getOutputStream().write(Arrays.copyOf(new byte[] {0x16, 3, 3, 0x40, 0}, 16_000));
+                awaitCharge(bytes -> bytes >= Account.CONNECTION_BYTES + 16_000);
+            }
+            awaitCharge(bytes -> bytes == 0);
+        }
+    }
+
+    private void awaitCharge(LongPredicate expected) throws InterruptedException {
+        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (!expected.test(member.backend().budget().usedBytes(ClientBudget.Use.LASTING))) {
+            assertThat(System.nanoTime() - deadline).isNegative();
+            Thread.sleep(5);
+        }
     }
 
     @Test

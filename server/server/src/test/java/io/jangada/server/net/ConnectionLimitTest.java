@@ -28,7 +28,7 @@ class ConnectionLimitTest {
                 exchange.respond(Response.json(200, "{}"));
                 return Exchange.Listener.NONE;
             },
-            new ClientLimits(new ClientBudget(256 << 20), 4, Duration.ofSeconds(60), Duration.ofSeconds(60)));
+            new ClientBudget(128 << 10));
 
     private Socket connect(byte... address) throws IOException {
         Socket socket =

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,7 @@ class HeaderLimitTest {
                 exchange.respond(Response.text(200, "ok\n"));
                 return Exchange.Listener.NONE;
             },
-            new ClientLimits(new ClientBudget(256 << 20), 10, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+            new ClientBudget(256 << 20));
 
     @AfterEach
     void stop() {

@@ -9,8 +9,10 @@ import java.util.Arrays;
 public final class Http2Frames {
     private static final int DATA = 0;
     private static final int HEADERS = 1;
+    private static final int PRIORITY = 2;
     private static final int RESET = 3;
     private static final int SETTINGS = 4;
+    private static final int GOAWAY = 7;
     private static final int WINDOW_UPDATE = 8;
     private static final int CONTINUATION = 9;
 
@@ -37,6 +39,19 @@ public final class Http2Frames {
         return frame(WINDOW_UPDATE, 0, stream, number(moreBytes));
     }
 
+    Http2Frames goAway() {
+        return frame(GOAWAY, 0, 0, new byte[8]);
+    }
+
+    /** Makes a stream the only child of another one. */
+    Http2Frames priority(int stream, int parent) {
+        return frame(
+                PRIORITY,
+                0,
+                stream,
+                ByteBuffer.allocate(5).putInt(1 << 31 | parent).array());
+    }
+
     public Http2Frames setting(char key, int value) {
         return frame(
                 SETTINGS,
@@ -48,6 +63,14 @@ public final class Http2Frames {
     /** Adds the headers of a call, without its request. The method is a path, or a name such as {@code KV/Put}. */
     public Http2Frames headers(int stream, String method) {
         return frame(HEADERS, END_HEADERS, stream, block(method).toByteArray());
+    }
+
+    /** Adds a whole request with the method GET. */
+    public Http2Frames get(int stream, String path) {
+        ByteArrayOutputStream block = new ByteArrayOutputStream();
+        block.writeBytes(new byte[] {(byte) 0x82, (byte) 0x86, 0x04});
+        text(block, path);
+        return frame(HEADERS, END_HEADERS | END_STREAM, stream, block.toByteArray());
     }
 
     /** Adds a call with this many more headers of more than 100 bytes. */

@@ -3,23 +3,36 @@ package io.jangada.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.jangada.etcd.rpc.WatchGrpc;
+import io.jangada.etcd.rpc.WatchRequest;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class Http2SessionTest {
+    private static final char WINDOW = 4;
+
     private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final ClientBudget budget = new ClientBudget(256 << 20);
+    private int handled;
 
     private void serve(Routes routes) {
-        Account account = Objects.requireNonNull(
-                new ClientBudget(64 << 20).open(InetAddress.getLoopbackAddress(), channel.eventLoop(), 2));
-        Input input = new Input(account, channel);
-        ConnectionParts client = new ConnectionParts(routes, new HttpSessions(), account, input, Duration.ofHours(1));
-        channel.pipeline().addLast(input, new RequestTimer(Duration.ofMinutes(1)), Http2Session.create(client));
+        Turns turns = new Turns(channel.eventLoop());
+        Account account = Objects.requireNonNull(budget.open(InetAddress.getLoopbackAddress(), turns::addFirst));
+        Input input = new Input(account, turns, channel);
+        ConnectionParts client = new ConnectionParts(routes, new HttpSessions(), account, turns, input);
+        channel.pipeline().addLast(input, Http2Session.create(client));
     }
 
     private void send(Http2Frames frames) {
@@ -29,7 +42,7 @@ class Http2SessionTest {
         }
     }
 
-    /** A timer would keep the stream in memory. Only the hourly check of the connection may remain. */
+    /** A timer would keep the stream in memory. */
     @Test
     void noTimerRemainsForARequestThatEndsAfterItsResponse() {
         serve(exchange -> {
@@ -38,7 +51,7 @@ class Http2SessionTest {
         });
         send(new Http2Frames().begin().headers(1, "KV/Put"));
         send(new Http2Frames().request(1, new byte[0]));
-        assertThat(Duration.ofNanos(channel.runScheduledPendingTasks())).isGreaterThan(Duration.ofMinutes(30));
+        assertThat(channel.runScheduledPendingTasks()).isNegative();
         channel.finishAndReleaseAll();
     }
 
@@ -53,6 +66,140 @@ class Http2SessionTest {
         send(resets);
         assertThat(channel.isOpen()).isTrue();
         channel.finishAndReleaseAll();
+    }
+
+    private static Http2Frames streams(Http2Frames frames, int count) {
+        for (int i = 0; i < count; i++) {
+            frames.headers(2 * i + 1, "Watch/Watch");
+        }
+        return frames;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"settings, 9000, false", "settings, 10, true", "goaway, 9000, false", "priority, 9000, true"})
+    void framesThatConcernAllStreamsAreLimited(String type, int streams, boolean accepted) {
+        serve(exchange -> Exchange.Listener.NONE);
+        send(streams(new Http2Frames().begin(), streams));
+        Http2Frames flood = new Http2Frames();
+        for (int i = 0; i < 1_000; i++) {
+            switch (type) {
+                case "settings" -> flood.setting(WINDOW, i % 2);
+                case "goaway" -> flood.goAway();
+                default -> flood.priority(2 * i + 3, 1);
+            }
+        }
+        send(flood);
+        assertThat(budget.refusals(Limit.CONTROL_FRAMES)).isEqualTo(accepted ? 0 : 1);
+        assertThat(channel.isOpen()).isEqualTo(accepted);
+        channel.finishAndReleaseAll();
+    }
+
+    /** Netty visits all streams whenever the window of the connection opens or closes. */
+    @Test
+    void aWindowThatOpensAndClosesWithEachFrameIsLimited() {
+        serve(exchange -> {
+            if (exchange.method().equals("GET")) {
+                exchange.respond(Response.text(200, "a".repeat(handled++ == 0 ? 65_535 : 10)));
+            }
+            return Exchange.Listener.NONE;
+        });
+        send(streams(new Http2Frames().preface(), 9_000).get(20_001, "/"));
+        Http2Frames flood = new Http2Frames();
+        for (int i = 0; i < 100; i++) {
+            flood.window(0, 10).get(20_003 + 2 * i, "/");
+        }
+        send(flood);
+        assertThat(budget.refusals(Limit.CONTROL_FRAMES)).isOne();
+        assertThat(channel.isOpen()).isFalse();
+        channel.finishAndReleaseAll();
+    }
+
+    /** Takes a millisecond, which is half of a turn. */
+    private void work() {
+        handled++;
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < 1_000_000) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private void assertHandledInTurns(int count) {
+        assertThat(handled).isLessThan(20);
+        while (channel.runScheduledPendingTasks() >= 0 && handled < count) {
+            channel.runPendingTasks();
+        }
+        assertThat(handled).isEqualTo(count);
+        channel.finishAndReleaseAll();
+    }
+
+    private void serveWriters(boolean waiting) {
+        serve(exchange -> {
+            assertThat(waiting && exchange.isWritable()).isFalse();
+            return new Exchange.Listener() {
+                @Override
+                public void writable() {
+                    work();
+                }
+            };
+        });
+        send(streams(new Http2Frames().begin().setting(WINDOW, 0), 100));
+    }
+
+    @Test
+    void streamsThatOneFrameWakesAreServedInTurns() {
+        serveWriters(true);
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(new Http2Frames().setting(WINDOW, 1).toByteArray()));
+        assertHandledInTurns(100);
+    }
+
+    @Test
+    void aLargerWindowWakesNoStreamThatHasNothingToSend() {
+        serveWriters(false);
+        send(new Http2Frames().setting(WINDOW, 1));
+        assertHandledInTurns(0);
+    }
+
+    /** Each message can be a compressed one that takes milliseconds. */
+    @Test
+    void manyStreamsWithOneWaitingMessageEachAreServedInTurns() {
+        List<ServerCall<?, ?>> calls = new ArrayList<>();
+        ServerServiceDefinition watches = ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
+                .addMethod(WatchGrpc.getWatchMethod(), (call, headers) -> {
+                    calls.add(call);
+                    return new ServerCall.Listener<>() {
+                        @Override
+                        public void onMessage(WatchRequest request) {
+                            work();
+                        }
+                    };
+                })
+                .build();
+        GrpcServices services = new GrpcServices(
+                name -> watches, new CallRules(1_000, method -> {}, () -> false, (call, failure) -> Status.INTERNAL));
+        serve(exchange -> Objects.requireNonNull(services.begin(exchange)));
+        Http2Frames frames = streams(new Http2Frames().begin(), 100);
+        for (int i = 0; i < 100; i++) {
+            frames.data(2 * i + 1, new byte[5]);
+        }
+        send(frames);
+        calls.forEach(call -> call.request(1));
+        assertHandledInTurns(100);
+    }
+
+    /** TLS passes on each record separately. */
+    @Test
+    void theRecordsOfOneReadShareATurn() {
+        serve(exchange -> {
+            work();
+            return Exchange.Listener.NONE;
+        });
+        send(new Http2Frames().begin());
+        channel.writeInbound(IntStream.range(0, 100)
+                .mapToObj(i -> new Http2Frames().headers(2 * i + 1, "KV/Put").toByteArray())
+                .map(Unpooled::wrappedBuffer)
+                .toArray());
+        assertHandledInTurns(100);
     }
 
     /** Netty logs a warning for each exception that no handler takes. */

@@ -15,7 +15,6 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,14 +40,14 @@ class ResponseBatchTest {
 
     ResponseBatchTest() {
         InetAddress address = InetAddress.getLoopbackAddress();
-        Account account = Objects.requireNonNull(new ClientBudget(64 << 20).open(address, channel.eventLoop(), 2));
-        Input input = new Input(account, channel);
+        Account account = Objects.requireNonNull(new ClientBudget(64 << 20).open(address, channel.eventLoop()));
+        Turns turns = new Turns(channel.eventLoop());
+        Input input = new Input(account, turns, channel);
         Routes routes = exchange -> {
             exchanges.add((Http2Exchange) exchange);
             return Exchange.Listener.NONE;
         };
-        session = Http2Session.create(
-                new ConnectionParts(routes, new HttpSessions(), account, input, Duration.ofHours(1)));
+        session = Http2Session.create(new ConnectionParts(routes, new HttpSessions(), account, turns, input));
         channel.pipeline().addLast(new Actions(), input, session);
         send(new Http2Frames().preface());
     }

@@ -13,9 +13,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +26,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that send the start of something and never its end. The server waits a second for each part. */
+/** Clients that send the start of something and never its end. A second of the server lasts 15 milliseconds. */
 @Execution(ExecutionMode.CONCURRENT)
 class SlowClientsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -43,20 +42,22 @@ class SlowClientsTest {
         }
         return new Exchange.Listener() {
             @Override
-            public void late() {
+            public void revoked(ServerError error) {
                 exchange.respond(Response.text(504, "late\n"));
             }
         };
     }
 
     private Socket connect(boolean tls) throws IOException {
+        ClientBudget budget = new ClientBudget(256 << 20);
+        eventLoops.scheduleWithFixedDelay(budget::countSecond, 15, 15, TimeUnit.MILLISECONDS);
         server = HttpServer.start(
                 eventLoops,
                 List.of(new HttpAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         tls ? SlowClientsTest::addTls : null)),
                 SlowClientsTest::route,
-                new ClientLimits(new ClientBudget(256 << 20), 100, PATIENCE, PATIENCE));
+                budget);
         return connectTo(server);
     }
 
@@ -71,7 +72,9 @@ class SlowClientsTest {
         try {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(false);
-            pipeline.addLast(new SslHandler(engine));
+            SslHandler handler = new SslHandler(engine);
+            handler.setHandshakeTimeoutMillis(1_000);
+            pipeline.addLast(handler);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -35,7 +34,7 @@ class UnreadAnswersTest {
             eventLoops,
             List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
             this::answer,
-            new ClientLimits(new ClientBudget(256 << 20), 10, Duration.ofSeconds(60), Duration.ofSeconds(60)));
+            new ClientBudget(256 << 20));
 
     @AfterEach
     void stop() {

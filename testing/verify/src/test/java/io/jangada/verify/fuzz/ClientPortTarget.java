@@ -124,7 +124,7 @@ abstract class ClientPortTarget implements FuzzTarget {
                 new ClusterRequests<>(node, watch, 1_000),
                 new MembershipRequests(node, watch),
                 readPool,
-                new AccessControl(store, Tokens.of(config.security().tokens()), false),
+                new AccessControl(store, Tokens.of(config.security().tokens(), budget), false),
                 config.limits(),
                 budget,
                 config.timing());

@@ -8,16 +8,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The limits of requests, for gRPC and JSON, and the conversion of exceptions to errors.
+ * The decisions of the services that calls need, over gRPC and as JSON.
  *
  * @param maxMessageBytes the maximum size of a message
  * @param credentials gets the method of the current call, and throws an exception unless the call is from a user
  * @param busy returns whether so many requests are in progress that connections with many calls must wait
  * @param errors returns the status for an exception
  */
-public record GrpcLimits(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors) {
+public record CallRules(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors) {
     /** A larger request is unpacked and parsed only for a client with valid credentials. */
-    public static final int ANONYMOUS_BYTES = 64 << 10;
+    static final int ANONYMOUS_BYTES = 64 << 10;
 
     private static final Set<String> WAITING_METHODS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
 
@@ -38,7 +38,7 @@ public record GrpcLimits(int maxMessageBytes, Consumer<String> credentials, Bool
      *
      * @throws io.grpc.StatusRuntimeException if there are too many lasting calls
      */
-    public static void admit(MethodDescriptor<?, ?> method, Charge charge) {
+    static void admit(MethodDescriptor<?, ?> method, Charge charge) {
         long headerBytes = charge.release(Use.REQUESTS);
         if (!isLasting(method)) {
             charge.add(Use.WORK, headerBytes);

@@ -1,0 +1,72 @@
+package io.jangada.server.net;
+
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the tasks of one connection in short turns, between which its event loop serves other connections. A few bytes
+ * can cause much work: they can complete a compressed request, or wake thousands of streams. Used on the event loop.
+ */
+final class Turns {
+    private static final long TURN_NANOS = 2_000_000;
+
+    private final EventLoop eventLoop;
+    private final Deque<Runnable> tasks = new ArrayDeque<>(2);
+    private long endNanos = System.nanoTime();
+    /** True while a turn runs or is scheduled. */
+    private boolean active;
+
+    Turns(EventLoop eventLoop) {
+        this.eventLoop = eventLoop;
+    }
+
+    /** Returns whether the last turn has time left. If not, pass further work to {@link #add}. */
+    boolean hasTime() {
+        return System.nanoTime() - endNanos < 0;
+    }
+
+    /** Runs a task after the waiting ones, but not before this method returns. */
+    void add(Runnable task) {
+        tasks.add(task);
+        schedule();
+    }
+
+    /** Runs a task before the waiting ones, because it holds or frees memory. Thread-safe. */
+    void addFirst(Runnable task) {
+        eventLoop.execute(() -> {
+            tasks.addFirst(task);
+            schedule();
+        });
+    }
+
+    /** Like {@link #add}, but starts a turn at once if no task waits. */
+    void start(Runnable task) {
+        tasks.add(task);
+        if (!active) {
+            run();
+        }
+    }
+
+    private void schedule() {
+        if (!active && !tasks.isEmpty()) {
+            active = true;
+            // Unlike an ordinary task, this one runs after the event loop has looked at its sockets.
+            eventLoop.schedule(this::run, 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void run() {
+        active = true;
+        endNanos = System.nanoTime() + TURN_NANOS;
+        try {
+            while (!tasks.isEmpty() && hasTime()) {
+                tasks.remove().run();
+            }
+        } finally {
+            active = false;
+            schedule();
+        }
+    }
+}
