@@ -208,7 +208,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
             tables.update(commands);
             generations.current().views().commit(commands, index, term);
             knownTerm = commands.meta().knownTerm();
-            commands.leases().forEach(leases::changed);
+            leases.changed(commands.leases(), commands.postponesLeases());
             dropBatch();
             failed = false;
             generations.current().compaction().removeBefore(compactRevision());

@@ -14,19 +14,11 @@ import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.RocksEngine;
 import io.jangada.kv.engine.Snapshot;
-import io.jangada.server.client.ServerEndpoint;
-import io.jangada.server.cluster.ServerEvents;
-import io.jangada.server.config.ConfigReader;
-import io.jangada.server.config.Setting;
-import io.jangada.server.config.Settings;
-import io.jangada.server.net.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,26 +31,25 @@ class DivergentMemberTest {
             RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
 
     private final Path folder;
-    private final List<Integer> ports;
-    private final List<JangadaServer> servers = new ArrayList<>();
+    private final ThreeServers cluster;
 
     DivergentMemberTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.ports = FreePorts.take(6);
+        this.cluster = new ThreeServers(folder);
     }
 
     @AfterEach
     void close() {
-        servers.forEach(JangadaServer::close);
+        cluster.close();
     }
 
     @Test
     void aChangedKeyIsFoundAndOnlyThatMemberStopsServing() throws Exception {
-        start(0);
-        start(1);
-        JangadaServer third = start(2);
+        cluster.start(0);
+        cluster.start(1);
+        JangadaServer third = cluster.start(2);
         for (String key : List.of("a", "b", "c")) {
-            endpoint(2)
+            cluster.endpoint(2)
                     .kv()
                     .put(PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8(key))
@@ -67,7 +58,7 @@ class DivergentMemberTest {
         }
         third.close();
         changeValue(folder.resolve("n3").resolve("kv"));
-        start(2);
+        cluster.start(2);
         assertThat(valueOn(2)).isEqualTo("evil");
         AlarmMember alarm = awaitAlarm();
         StatusResponse status = awaitErrors();
@@ -100,7 +91,7 @@ class DivergentMemberTest {
     private AlarmMember awaitAlarm() throws InterruptedException {
         long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
         while (System.nanoTime() < deadline) {
-            List<AlarmMember> alarms = endpoint(0)
+            List<AlarmMember> alarms = cluster.endpoint(0)
                     .maintenance()
                     .alarm(AlarmRequest.getDefaultInstance())
                     .getAlarmsList();
@@ -117,7 +108,7 @@ class DivergentMemberTest {
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         StatusResponse status;
         do {
-            status = endpoint(2).maintenance().status(StatusRequest.getDefaultInstance());
+            status = cluster.endpoint(2).maintenance().status(StatusRequest.getDefaultInstance());
             if (status.getErrorsCount() == 0) {
                 Thread.sleep(20);
             }
@@ -126,42 +117,6 @@ class DivergentMemberTest {
     }
 
     private String valueOn(int server) {
-        return endpoint(server).kv().range(GET).getKvs(0).getValue().toStringUtf8();
-    }
-
-    private ServerEndpoint endpoint(int server) {
-        return ServerEndpoint.parse("127.0.0.1:" + ports.get(server), Duration.ofSeconds(60));
-    }
-
-    private String peerUrl(int server) {
-        return "http://127.0.0.1:" + ports.get(3 + server);
-    }
-
-    private JangadaServer start(int server) {
-        String name = "n" + (server + 1);
-        Settings settings = new Settings();
-        settings.put(Setting.NAME, name, "test");
-        settings.put(Setting.REQUEST_TIMEOUT, "60000", "test");
-        settings.put(Setting.DATA_DIR, folder.resolve(name).toString(), "test");
-        settings.put(Setting.LISTEN_CLIENT_URLS, "http://127.0.0.1:" + ports.get(server), "test");
-        settings.put(Setting.LISTEN_PEER_URLS, peerUrl(server), "test");
-        settings.put(Setting.INITIAL_CLUSTER, "n1=" + peerUrl(0) + ",n2=" + peerUrl(1) + ",n3=" + peerUrl(2), "test");
-        JangadaServer started = JangadaServer.start(ConfigReader.read(null, settings, Map.of()), new NoEvents());
-        servers.add(started);
-        return started;
-    }
-
-    private static final class NoEvents implements ServerEvents {
-        @Override
-        public void serving() {}
-
-        @Override
-        public void leader(String leader, long term) {}
-
-        @Override
-        public void removed() {}
-
-        @Override
-        public void failed(Throwable cause) {}
+        return cluster.endpoint(server).kv().range(GET).getKvs(0).getValue().toStringUtf8();
     }
 }

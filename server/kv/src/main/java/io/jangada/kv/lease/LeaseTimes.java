@@ -117,6 +117,14 @@ public final class LeaseTimes {
         }
     }
 
+    /** Records the leases that a batch of commands has changed, and whether it reports waiting renewals. */
+    public void changed(Collection<Lease> leases, boolean renewalsWait) {
+        leases.forEach(this::changed);
+        if (renewalsWait) {
+            awaitRenewals();
+        }
+    }
+
     private void enqueue(Countdown countdown) {
         queue.add(countdown);
         queueChanges++;
@@ -143,6 +151,11 @@ public final class LeaseTimes {
         return countdown == null ? null : countdown.lease;
     }
 
+    /** Returns whether there is no lease. */
+    public synchronized boolean isEmpty() {
+        return countdowns.isEmpty();
+    }
+
     /** Returns the IDs of all leases. */
     public synchronized List<Long> ids() {
         return countdowns.keySet().stream().sorted().toList();
@@ -158,10 +171,15 @@ public final class LeaseTimes {
         overdueUntil = now - MAX_OVERDUE_NANOS;
     }
 
+    /** {@linkplain #postpone Postpones} the expiry by three seconds, in which delayed renewals can arrive. */
+    public void awaitRenewals() {
+        postpone(GRACE_NANOS);
+    }
+
     /** Lets the time pass for another second. */
     public synchronized void tick() {
         if (clock.tick()) {
-            postpone(GRACE_NANOS);
+            awaitRenewals();
         }
     }
 

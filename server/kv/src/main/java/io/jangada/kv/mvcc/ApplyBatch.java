@@ -41,6 +41,7 @@ public final class ApplyBatch implements AutoCloseable {
     private Meta meta;
     private AuthState auth;
     private boolean alarmsChanged;
+    private boolean postponesLeases;
 
     /** Creates an empty batch on top of the current view, which is closed with the batch. */
     public ApplyBatch(View state, Views views, AuthState auth) {
@@ -58,6 +59,11 @@ public final class ApplyBatch implements AutoCloseable {
     /** Returns the last state of each lease that was changed. A revoked one has no entry (index 0). */
     public Collection<Lease> leases() {
         return leases.values();
+    }
+
+    /** Returns whether a member has reported that renewals wait ({@link LeaseRenewRequest#WAITING}). */
+    public boolean postponesLeases() {
+        return postponesLeases;
     }
 
     /** Returns the alarms after the commands so far. */
@@ -164,6 +170,7 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     private KvResponse renew(LeaseRenewRequest request, long index) {
+        postponesLeases |= request.equals(LeaseRenewRequest.WAITING);
         List<Long> ttl = new ArrayList<>(request.ids().size());
         for (long id : request.ids()) {
             Lease lease = LeaseTable.get(overlay, id);

@@ -4,17 +4,16 @@ import io.jangada.api.RaftNode;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.lease.LeaseTimes;
+import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.LeaseRenewRequest;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 
-/** Proposes to revoke {@linkplain LeaseTimekeeper expired leases}. */
+/** Proposes to revoke {@linkplain LeaseTimekeeper expired leases}, and to wait with that while memory is short. */
 public final class LeaseExpiry {
     private static final Duration LIMIT = Duration.ofSeconds(3);
-
-    /** The time after a lack of memory in which the server reads the renewals that have waited in its connections. */
-    private static final Duration BACKLOG_TIME = Duration.ofSeconds(1);
 
     private final LeaseTimes leases;
     private final BooleanSupplier memoryIsShort;
@@ -49,10 +48,15 @@ public final class LeaseExpiry {
     }
 
     void check() {
-        if (memoryIsShort.getAsBoolean()) {
-            leases.postpone(BACKLOG_TIME.toNanos());
+        if (!leases.isEmpty() && memoryIsShort.getAsBoolean()) {
+            // A renewal can be among the bytes that wait in a connection. The leader learns that from the log.
+            leases.awaitRenewals();
+            propose(LeaseRenewRequest.WAITING);
         }
-        expired.check(revoke ->
-                requests.proposeUrgently(KvCommands.encode(revoke), System.nanoTime() + LIMIT.toNanos(), timer));
+        expired.check(this::propose);
+    }
+
+    private void propose(KvRequest request) {
+        requests.proposeUrgently(KvCommands.encode(request), System.nanoTime() + LIMIT.toNanos(), timer);
     }
 }
