@@ -21,7 +21,7 @@ public final class TxnRequests {
     }
 
     /** Returns whether the request is a put, a new lease, or a transaction with a put in any branch. */
-    static boolean puts(KvRequest request) {
+    public static boolean puts(KvRequest request) {
         if (request instanceof TxnRequest txn) {
             return txn.success().stream().anyMatch(TxnRequests::puts)
                     || txn.failure().stream().anyMatch(TxnRequests::puts);

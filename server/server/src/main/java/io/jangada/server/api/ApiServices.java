@@ -100,7 +100,7 @@ public final class ApiServices implements GrpcServices.Source {
     /** The standard services of gRPC have no checks, so a learner has them too. */
     private @Nullable ServerServiceDefinition create(String name) {
         return switch (name) {
-            case KVGrpc.SERVICE_NAME -> checked(new KvService(backend, headers, calls).bindService());
+            case KVGrpc.SERVICE_NAME -> checked(new KvService(backend, commands, headers, calls).bindService());
             case ClusterGrpc.SERVICE_NAME -> checked(new ClusterService(backend, headers, calls).bindService());
             case MaintenanceGrpc.SERVICE_NAME ->
                 checked(new MaintenanceService(backend, headers, commands, calls).bindService());

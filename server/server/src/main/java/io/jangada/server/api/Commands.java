@@ -5,6 +5,7 @@ import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
+import io.jangada.kv.TxnRequests;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.KvException;
@@ -15,6 +16,7 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
@@ -25,12 +27,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Sends the commands of services that build on the store: leases, locks, elections, users and roles. */
+/** Proposes the commands of clients: for keys, leases, locks, elections, users and roles. */
 final class Commands {
     private final KeyValueStore store;
     private final AccessControl access;
     private final ClusterRequests<KvResponse> requests;
     private final ClusterFeatures features;
+    private final ActiveAlarms alarms;
     private final Duration timeout;
     private final int maxRequestBytes;
     private final long minTtlSeconds;
@@ -41,6 +44,7 @@ final class Commands {
         this.access = backend.access();
         this.requests = backend.requests();
         this.features = backend.clusterView().features();
+        this.alarms = backend.alarms();
         this.timeout = backend.limits().requestTimeout();
         this.maxRequestBytes = backend.limits().maxRequestBytes();
         this.minTtlSeconds = minTtlSeconds(backend.timing());
@@ -106,18 +110,31 @@ final class Commands {
     private CompletableFuture<KvResponse> propose(
             KvRequest request, long deadlineNanos, ScheduledExecutorService timer) {
         RequestRules.check(request.content());
-        byte[] command = KvCommands.encode(request);
-        if (command.length > maxRequestBytes) {
-            throw new ServerException(ServerError.REQUEST_TOO_LARGE);
-        }
         if (!DeferredResponses.mayHaveData(request.content())) {
-            return requests.propose(command, deadlineNanos, timer).thenApply(Commands::accepted);
+            return submit(request, deadlineNanos, timer).thenApply(Commands::accepted);
         }
         // These services read at most one key in a command, so the response needs no limit.
         DeferredResponses.Hold hold = store.responses().hold();
-        return requests.propose(command, deadlineNanos, timer)
+        return submit(request, deadlineNanos, timer)
                 .thenApply(outline -> hold.complete(request, accepted(outline), unused -> {}))
                 .whenComplete((response, failure) -> hold.close());
+    }
+
+    /**
+     * Proposes an authorized request. The result may be a rejection of the store, and lacks the data that
+     * {@link DeferredResponses} reads later.
+     *
+     * <p>The future fails if the command is too large, or needs space while the quota is exceeded. The quota is checked
+     * here and not when the command is applied, so it never makes the states of two members differ.
+     */
+    CompletableFuture<KvResponse> submit(KvRequest request, long deadlineNanos, ScheduledExecutorService timer) {
+        if (alarms.isAnyRaised() && TxnRequests.puts(request.content()) && alarms.isQuotaExceeded()) {
+            return CompletableFuture.failedFuture(new ServerException(ServerError.NO_SPACE));
+        }
+        byte[] command = KvCommands.encode(request);
+        return command.length > maxRequestBytes
+                ? CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE))
+                : requests.propose(command, deadlineNanos, timer);
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */

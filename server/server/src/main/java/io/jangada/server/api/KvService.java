@@ -15,7 +15,6 @@ import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.etcd.rpc.TxnResponse;
 import io.jangada.kv.DeferredResponses;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
 import io.jangada.kv.TxnRequests;
 import io.jangada.kv.model.CompactRequest;
@@ -55,9 +54,9 @@ final class KvService extends KVGrpc.KVImplBase {
     private final StoreReads reads;
     private final AccessControl access;
     private final ServerLimits limits;
-    private final int maxRequestBytes;
+    private final Commands commands;
 
-    KvService(Backend backend, EtcdHeaders headers, ServerLimits limits) {
+    KvService(Backend backend, Commands commands, EtcdHeaders headers, ServerLimits limits) {
         this.requests = backend.requests();
         this.store = backend.store();
         this.headers = headers;
@@ -65,7 +64,7 @@ final class KvService extends KVGrpc.KVImplBase {
         this.reads = new StoreReads(backend.readPool());
         this.access = backend.access();
         this.limits = limits;
-        this.maxRequestBytes = backend.limits().maxRequestBytes();
+        this.commands = commands;
     }
 
     @Override
@@ -199,11 +198,8 @@ final class KvService extends KVGrpc.KVImplBase {
     }
 
     private CompletableFuture<KvResponse> propose(UnaryCall<?> call, KvRequest request) {
-        byte[] command = KvCommands.encode(access.authorized(call.caller(), request));
-        if (command.length > maxRequestBytes) {
-            throw new ServerException(ServerError.REQUEST_TOO_LARGE);
-        }
-        CompletableFuture<KvResponse> done = requests.propose(command, call.deadlineNanos(), call.eventLoop());
+        CompletableFuture<KvResponse> done =
+                commands.submit(access.authorized(call.caller(), request), call.deadlineNanos(), call.eventLoop());
         return TxnRequests.deletes(request) ? done.exceptionallyCompose(KvService::explainLackOfSpace) : done;
     }
 

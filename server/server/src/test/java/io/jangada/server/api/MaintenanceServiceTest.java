@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.jangada.etcd.election.CampaignRequest;
+import io.jangada.etcd.election.ElectionGrpc;
+import io.jangada.etcd.lock.LockGrpc;
+import io.jangada.etcd.lock.LockRequest;
 import io.jangada.etcd.rpc.AlarmMember;
 import io.jangada.etcd.rpc.AlarmRequest;
 import io.jangada.etcd.rpc.AlarmRequest.AlarmAction;
@@ -114,6 +118,15 @@ class MaintenanceServiceTest {
                         kv.txn(txn(RequestOp.newBuilder().setRequestTxn(puts).build())))
                 .hasMessage(noSpace);
         assertThatThrownBy(() -> leases.leaseGrant(LeaseGrantRequest.getDefaultInstance()))
+                .hasMessage(noSpace);
+        assertThatThrownBy(() -> LockGrpc.newBlockingStub(kv.getChannel())
+                        .lock(LockRequest.newBuilder().setName(PUT.getKey()).build()))
+                .hasMessage(noSpace);
+        assertThatThrownBy(() -> ElectionGrpc.newBlockingStub(kv.getChannel())
+                        .campaign(CampaignRequest.newBuilder()
+                                .setName(PUT.getKey())
+                                .setLease(1)
+                                .build()))
                 .hasMessage(noSpace);
         assertThat(kv.range(GET).getCount()).isEqualTo(1);
         assertThat(kv.txn(deletes).getHeader().getRevision()).isEqualTo(3);
