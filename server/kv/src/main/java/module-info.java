@@ -5,7 +5,6 @@
 module io.jangada.kv {
     requires transitive io.jangada.api;
     requires static transitive org.jspecify;
-    requires static jdk.management;
     requires org.slf4j;
     requires rocksdbjni;
 

@@ -9,9 +9,11 @@ import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.kv.mvcc.ApplyBatch;
+import io.jangada.kv.mvcc.HistoryHolds;
 import io.jangada.kv.mvcc.ResponseData;
 import io.jangada.kv.mvcc.View;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 
 /**
@@ -92,17 +94,23 @@ public final class DeferredResponses {
      * nothing from the disk until the hold is closed.
      */
     public Hold hold() {
-        return new Hold(generations.current());
+        try (View view = generations.acquire()) {
+            long revision = view.meta().compactRevision();
+            // The view holds the same revision, so this succeeds.
+            view.holds().tryHold(revision);
+            return new Hold(view.holds(), revision);
+        }
     }
 
     /** Keeps history for responses. Close it soon. Thread-safe. */
     public final class Hold implements AutoCloseable {
-        private final Generation generation;
-        private final Runnable release;
+        private final HistoryHolds holds;
+        private final long heldRevision;
+        private final AtomicBoolean released = new AtomicBoolean();
 
-        private Hold(Generation generation) {
-            this.generation = generation;
-            this.release = generation.compaction().hold();
+        private Hold(HistoryHolds holds, long heldRevision) {
+            this.holds = holds;
+            this.heldRevision = heldRevision;
         }
 
         /**
@@ -116,16 +124,25 @@ public final class DeferredResponses {
             try (View view = generations.acquire()) {
                 long revision = view.meta().revision();
                 KvException.throwIf(revision < outline.revision() ? KvError.COMPACTED : null);
-                long oldest =
-                        generations.current() == generation ? 0 : view.meta().compactRevision();
-                return new ResponseData(view, revision, oldest, sizeListener).addTo(outline, request.content());
+                // Another thread may close this hold meanwhile, so the read takes its own.
+                boolean held = view.holds() == holds && holds.tryHold(heldRevision);
+                try {
+                    long oldest = held ? heldRevision : view.meta().compactRevision();
+                    return new ResponseData(view, oldest, sizeListener).addTo(outline, request.content());
+                } finally {
+                    if (held) {
+                        holds.release(heldRevision);
+                    }
+                }
             }
         }
 
         /** Lets compactions continue. Further calls have no effect. */
         @Override
         public void close() {
-            release.run();
+            if (!released.getAndSet(true)) {
+                holds.release(heldRevision);
+            }
         }
     }
 }

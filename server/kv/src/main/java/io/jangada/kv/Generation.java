@@ -2,12 +2,10 @@ package io.jangada.kv;
 
 import io.jangada.core.model.LogPosition;
 import io.jangada.kv.engine.Engine;
-import io.jangada.kv.mvcc.DiskPressure;
 import io.jangada.kv.mvcc.PhysicalCompaction;
 import io.jangada.kv.mvcc.View;
 import io.jangada.kv.mvcc.Views;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One engine of a store, with its views and its compaction. A restore replaces the current generation by a new one. */
@@ -17,10 +15,10 @@ final class Generation {
     private final PhysicalCompaction compaction;
     private final CompletableFuture<Void> engineClosed = new CompletableFuture<>();
 
-    Generation(Engine engine, Executor background, DiskPressure pressure) {
+    Generation(Engine engine, Views views, PhysicalCompaction compaction) {
         this.engine = engine;
-        this.views = new Views(engine);
-        this.compaction = new PhysicalCompaction(engine, views, background, pressure);
+        this.views = views;
+        this.compaction = compaction;
     }
 
     Engine engine() {

@@ -1,13 +1,17 @@
 package io.jangada.kv;
 
-import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.engine.Engine;
-import io.jangada.kv.mvcc.ApplyBatch;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.mvcc.Conversion;
 import io.jangada.kv.mvcc.DiskPressure;
+import io.jangada.kv.mvcc.PhysicalCompaction;
 import io.jangada.kv.mvcc.View;
+import io.jangada.kv.mvcc.Views;
+import io.jangada.kv.mvcc.WatchGrace;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Readers may be on any thread.
  */
 final class Generations {
-    private final Executor background;
+    private final StoreThreads threads;
     private final DiskPressure diskPressure;
+    private final WatchGrace grace;
+    private final AtomicBoolean damaged = new AtomicBoolean();
+    private volatile Consumer<EngineException> whenDamaged = failure -> {};
     private final StoreFormat format = new StoreFormat();
     private volatile Generation current;
     private CompletableFuture<Void> replacedEnginesClosed = CompletableFuture.completedFuture(null);
@@ -27,10 +34,48 @@ final class Generations {
         Engine of(Engine old) throws IOException;
     }
 
-    Generations(Engine engine, Executor background, DiskPressure diskPressure) {
-        this.background = background;
+    Generations(Engine engine, StoreThreads threads, DiskPressure diskPressure, WatchGrace grace) {
+        this.threads = threads;
         this.diskPressure = diskPressure;
-        this.current = new Generation(engine, background, diskPressure);
+        this.grace = grace;
+        this.current = open(engine);
+    }
+
+    /** Takes over an engine, and converts it if necessary. If that fails, the engine is closed. */
+    Generation open(Engine engine) {
+        Engine converted = engine;
+        try {
+            converted = Conversion.ifNeeded(engine);
+            Views views = new Views(converted, this::reportDamage);
+            if (views.usesFiles()) {
+                format.useFiles();
+            }
+            return new Generation(
+                    converted,
+                    views,
+                    new PhysicalCompaction(
+                            converted, views, threads.compaction(), diskPressure, grace, threads.inBackground()));
+        } catch (Throwable e) {
+            converted.close();
+            throw e;
+        }
+    }
+
+    void whenDamaged(Consumer<EngineException> action) {
+        whenDamaged = action;
+    }
+
+    private void reportDamage(EngineException failure) {
+        if (!damaged.getAndSet(true)) {
+            whenDamaged.accept(failure);
+        }
+    }
+
+    long indexBytes() {
+        Views views = current.views();
+        try (View view = acquire()) {
+            return views.indexBytes(view);
+        }
     }
 
     Generation current() {
@@ -39,12 +84,6 @@ final class Generations {
 
     StoreFormat format() {
         return format;
-    }
-
-    /** Returns an empty batch on top of the current view. */
-    ApplyBatch openBatch(AuthState auth) {
-        format.update(current);
-        return new ApplyBatch(acquire(), current.views(), auth);
     }
 
     /** Returns where the store is, for error messages. */
@@ -96,9 +135,9 @@ final class Generations {
     }
 
     /** Replaces the current engine, which is closed when its last reader ends. */
-    void replace(Engine fresh) {
+    void replace(Generation fresh) {
         Generation old = current;
-        current = new Generation(fresh, background, diskPressure);
+        current = fresh;
         replacedEnginesClosed = CompletableFuture.allOf(replacedEnginesClosed, old.engineClosed());
         old.retire();
     }

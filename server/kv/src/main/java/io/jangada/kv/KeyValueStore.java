@@ -3,7 +3,6 @@ package io.jangada.kv;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import io.jangada.core.model.LogPosition;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.engine.DamagedStoreException;
 import io.jangada.kv.engine.Engine;
@@ -20,7 +19,6 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.kv.model.TxnRequest;
-import io.jangada.kv.mvcc.ApplyBatch;
 import io.jangada.kv.mvcc.DeletionSize;
 import io.jangada.kv.mvcc.DiskPressure;
 import io.jangada.kv.mvcc.LeaseTable;
@@ -30,6 +28,7 @@ import io.jangada.kv.mvcc.StateReader;
 import io.jangada.kv.mvcc.Transaction;
 import io.jangada.kv.mvcc.View;
 import io.jangada.kv.mvcc.ViewScan;
+import io.jangada.kv.mvcc.WatchGrace;
 import io.jangada.kv.watch.Watches;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,42 +58,21 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class KeyValueStore implements StateMachine<KvResponse>, AutoCloseable {
-    private final Runnable stopExecutor;
     private final DiskPressure diskPressure = new DiskPressure();
     private final Generations generations;
     private final DeferredResponses responses;
     private final LeaseTimes leases;
     private final Watches watches;
-    private final StateMarks marks = new StateMarks();
     private final SmallTables tables = new SmallTables();
-    /** The last applied entry. Its term is 0 while a store of an older program version provides only a lower bound. */
-    private volatile LogPosition applied;
-
-    private @Nullable ApplyBatch batch;
-    private boolean failed;
-    private boolean restoreFailed;
-    private boolean closed;
+    private final StoreWriter writer;
 
     private KeyValueStore(Engine engine, StoreThreads threads, LongSupplier nanoClock) {
-        this.stopExecutor = threads.stop();
-        this.generations = new Generations(engine, threads.compaction(), diskPressure);
+        this.generations = new Generations(
+                engine, threads, diskPressure, new WatchGrace(() -> watches().skipToNextEvents(), nanoClock));
         this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
-        this.watches = new Watches(generations::tryAcquire, threads.watches());
-        tables.reset(engine);
-        try (View view = generations.acquire()) {
-            applied = new LogPosition(view.meta().appliedIndex(), view.meta().knownTerm());
-        }
-        stateReplaced();
-    }
-
-    /** Continues with the state in the current engine. */
-    private void stateReplaced() {
-        try (View view = generations.acquire()) {
-            leases.reset(LeaseTable.all(view));
-        }
-        generations.current().compaction().removeBefore(compactRevision());
-        watches.changed();
+        this.watches = Watches.ofStore(generations::tryAcquire, threads.watches());
+        this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads.stop());
     }
 
     /**
@@ -148,12 +126,12 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     @Override
     public long lastApplied() {
-        return applied.index();
+        return writer.applied().index();
     }
 
     @Override
     public long lastAppliedTerm() {
-        return applied.term();
+        return writer.applied().term();
     }
 
     /**
@@ -164,33 +142,18 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     public boolean freesSpace(byte[] command) {
         try {
             KvRequest request = KvCommands.decode(command).content();
-            return !TxnRequests.puts(request) && generations.ask(engine -> DeletionSize.fits(request, engine));
+            try (View view = generations.acquire()) {
+                return !TxnRequests.puts(request)
+                        && DeletionSize.fits(request, view.index(), generations.ask(Engine::usableBytes));
+            }
         } catch (IllegalArgumentException e) {
             return false;
         }
     }
 
     @Override
-    public synchronized KvResponse apply(long index, long term, byte[] command) {
-        requireUsable();
-        long before = batch == null ? applied.index() : batch.meta().appliedIndex();
-        if (index <= before) {
-            throw new IllegalStateException(
-                    "entry " + index + " was applied before: the last applied entry is " + before);
-        }
-        failed = true;
-        KvRequest request = KvCommands.decodeEntry(index, term, command);
-        KvResponse response = responses.apply(openBatch(), index, term, request);
-        marks.applied(index, response.revision(), request);
-        failed = false;
-        return response;
-    }
-
-    private ApplyBatch openBatch() {
-        if (batch == null) {
-            batch = generations.openBatch(tables.auth());
-        }
-        return batch;
+    public KvResponse apply(long index, long term, byte[] command) {
+        return writer.apply(index, term, command);
     }
 
     @Override
@@ -199,32 +162,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     }
 
     @Override
-    public synchronized void batchApplied(long index, long term) {
-        requireUsable();
-        ApplyBatch commands = batch;
-        long knownTerm = term;
-        if (commands != null) {
-            failed = true;
-            tables.update(commands);
-            generations.current().views().commit(commands, index, term);
-            knownTerm = commands.meta().knownTerm();
-            leases.changed(commands.leases(), commands.postponesLeases());
-            dropBatch();
-            failed = false;
-            generations.current().compaction().removeBefore(compactRevision());
-            watches.changed();
-        }
-        // A batch without commands is not written: applying its entries again has no effect. The index reaches the
-        // engine with the next batch.
-        applied = new LogPosition(index, knownTerm);
-    }
-
-    private void requireUsable() {
-        if (closed || failed) {
-            throw new IllegalStateException(generations.place()
-                    + (closed ? " is closed" : " has failed and accepts no more commands. Close it and open it again"));
-        }
-        generations.current().compaction().throwIfFailed();
+    public void batchApplied(long index, long term) {
+        writer.batchApplied(index, term);
     }
 
     /**
@@ -234,10 +173,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     @Override
     public Optional<StateSnapshot> snapshot() {
-        requireBetweenRuns();
-        generations.current().catchUp(applied);
-        return Optional.of(
-                new StoreSnapshot(generations.acquire(), generations.current().engine()));
+        return writer.snapshot();
     }
 
     /**
@@ -255,8 +191,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      * one.
      */
     @Override
-    public synchronized void restore(long index, long term, InputStream state) throws IOException {
-        replace(index, term, old -> old.replaceBy(fresh -> StateReader.read(state, index, term, fresh)));
+    public void restore(long index, long term, InputStream state) throws IOException {
+        writer.replace(index, term, old -> old.replaceBy(fresh -> StateReader.read(state, index, term, fresh)));
     }
 
     /**
@@ -264,38 +200,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      * copied where the file system allows it.
      */
     @Override
-    public synchronized void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
-        replace(index, term, old -> old.replaceBy(files, fresh -> Meta.setApplied(fresh, index, term)));
-    }
-
-    private void replace(long index, long term, Generations.Replacement replacement) throws IOException {
-        if (closed || !restoreFailed) { // A node undoes a rejected backup with another restore.
-            requireBetweenRuns();
-        }
-        failed = restoreFailed = true;
-        Generation old = generations.current();
-        old.compaction().stop();
-        Engine fresh = replacement.of(old.engine());
-        tables.reset(fresh);
-        generations.replace(fresh);
-        applied = new LogPosition(index, term);
-        failed = restoreFailed = false;
-        stateReplaced();
-    }
-
-    private void requireBetweenRuns() {
-        requireUsable();
-        if (batch != null) {
-            throw new IllegalStateException(
-                    "batchApplied must be called after the last command and before this operation");
-        }
-    }
-
-    private void dropBatch() {
-        if (batch != null) {
-            batch.close();
-            batch = null;
-        }
+    public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
+        writer.replace(index, term, old -> old.replaceBy(files, fresh -> Meta.setApplied(fresh, index, term)));
     }
 
     /**
@@ -409,7 +315,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /** Runs an action for each key that is attached to a lease, in order. Thread-safe. */
     public void forEachKeyOfLease(long id, Consumer<Bytes> action) {
         try (View view = generations.acquire()) {
-            LeaseTable.forEachKey(view, id, action);
+            LeaseTable.forEachKey(view.index(), id, action);
         }
     }
 
@@ -438,6 +344,24 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         return generations.ask(Engine::sizeInUseBytes);
     }
 
+    /**
+     * Returns the heap that the keys and their versions take. Deletions do not raise it, and a compaction lowers it.
+     * Stop proposing puts when it reaches {@link #maxIndexBytes}. Thread-safe.
+     */
+    public long indexBytes() {
+        return generations.indexBytes();
+    }
+
+    /** Sets an action that runs once when a read finds damaged data, on the thread of that read. */
+    public void whenDamaged(Consumer<EngineException> action) {
+        generations.whenDamaged(action);
+    }
+
+    /** Returns a third of the heap. The rest is for requests, deletions, and the second index during a restore. */
+    public static long maxIndexBytes() {
+        return Runtime.getRuntime().maxMemory() / 3;
+    }
+
     /** Returns a hash of the applied state, which is equal on all nodes. Reads all data. Thread-safe. */
     public long stateHash() {
         return hashes().ofState(unused -> {}).hash();
@@ -445,7 +369,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
 
     /** Returns the newest position at which the nodes compare their keys; null if none was applied since the start. */
     public @Nullable StateMark newestMark() {
-        return marks.newest();
+        return writer.newestMark();
     }
 
     /** Returns the choice of the format on disk. */
@@ -462,16 +386,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      * Makes all applied commands durable. This is not needed for correctness, because the log is replayed after a
      * crash. Call it only on the applying thread.
      */
-    public synchronized void flush() {
-        requireUsable();
-        persist();
-    }
-
-    private void persist() {
-        if (batch == null) {
-            generations.current().catchUp(applied);
-        }
-        generations.current().engine().flush();
+    public void flush() {
+        writer.flush();
     }
 
     /**
@@ -479,20 +395,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      * closes the data. Commands after the last {@code batchApplied} are discarded; the log still has them.
      */
     @Override
-    public synchronized void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        dropBatch();
-        try {
-            generations.current().compaction().stop();
-            stopExecutor.run();
-            if (!failed) {
-                persist();
-            }
-        } finally {
-            generations.close();
-        }
+    public void close() {
+        writer.close();
     }
 }

@@ -27,7 +27,7 @@ final class SmallTables {
      * was written after the user lost the permission.
      */
     void update(ApplyBatch batch) {
-        alarms = batch.alarmsAfter(alarms);
+        alarms = batch.alarms();
         auth = batch.auth();
     }
 

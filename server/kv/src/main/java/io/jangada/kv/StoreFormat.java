@@ -1,42 +1,33 @@
 package io.jangada.kv;
 
-import io.jangada.kv.mvcc.Views;
-
-/** Decides which program versions can read the files of a store. Results, hashes and backups do not depend on it. */
+/**
+ * Decides which program versions can read the snapshots of a store. Results, hashes and backups do not depend on it.
+ */
 public final class StoreFormat {
-    private static final long LEAST_PERIOD_LENGTH = 1_024;
-
-    private volatile boolean periods;
-    private long fixedLength;
-    private long flushes = -1;
+    private volatile boolean files;
 
     StoreFormat() {}
 
     /**
-     * Stores the history of later commands in periods of revisions, so that the cost of a change does not grow with the
-     * history. Thread-safe.
+     * Lets the snapshots of a store on disk consist of links to its files, so that they copy no data. Until this call,
+     * they are streams, which every program version can read. Thread-safe.
      *
-     * <p>Program versions without this method then reject the store and the files of its snapshots, permanently. Call
-     * it after each start, when all members have a version with this method.
+     * <p>Program versions without this method reject such snapshots. Call it after each start, when all members have a
+     * version with this method. The store keeps the choice from its next snapshot on.
      */
-    public void usePeriods() {
-        periods = true;
+    public void useFiles() {
+        files = true;
     }
 
-    /** Uses periods of this length, whatever the engine does. For tests. */
-    void usePeriods(long length) {
-        fixedLength = length;
+    boolean usesFiles() {
+        return files;
     }
 
-    /** Starts a period with each new file of the engine, so that files do not overlap. Call this between batches. */
-    void update(Generation generation) {
-        Views views = generation.views();
-        long now = generation.engine().flushes();
-        if (fixedLength > 0) {
-            views.startPeriod(fixedLength);
-        } else if (views.hasPeriods() ? now != flushes : periods) {
-            flushes = now;
-            views.startPeriod(LEAST_PERIOD_LENGTH);
-        }
-    }
+    /**
+     * Has no effect.
+     *
+     * @deprecated the store has no periods; see {@link #useFiles}
+     */
+    @Deprecated
+    public void usePeriods() {}
 }

@@ -21,11 +21,11 @@ final class StoreSnapshot implements StateSnapshot {
     private @Nullable View view;
 
     /** Call this on the applying thread, after everything that the view shows was written to the engine. */
-    StoreSnapshot(View view, Engine engine) {
+    StoreSnapshot(View view, Engine engine, boolean asFiles) {
         this.view = view;
         this.meta = view.meta();
         this.engine = engine;
-        this.capture = engine.capture().orElse(null);
+        this.capture = asFiles ? engine.capture().orElse(null) : null;
     }
 
     /**
@@ -42,7 +42,7 @@ final class StoreSnapshot implements StateSnapshot {
         if (!meta.matches(captured)) {
             return List.of();
         }
-        // Storing the files takes long. Meanwhile, the view would keep write buffers and the space of deleted data.
+        // Storing the files takes long. Meanwhile, the view would keep the space of deleted data.
         closeView();
         return files;
     }

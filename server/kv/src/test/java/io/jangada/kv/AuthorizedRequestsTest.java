@@ -225,8 +225,8 @@ class AuthorizedRequestsTest {
 
     private int format() {
         try (Snapshot state = engine.snapshot()) {
-            byte[] record = state.get(new byte[] {0});
-            return record == null ? 0 : record[7];
+            byte[] record = state.get(new byte[] {4});
+            return record == null ? 0 : record[0];
         }
     }
 }

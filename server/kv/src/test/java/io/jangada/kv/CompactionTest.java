@@ -36,7 +36,8 @@ class CompactionTest {
     private long index;
 
     private KeyValueStore open(Engine engine) {
-        return KeyValueStore.open(engine, new StoreThreads(later::add, Runnable::run, () -> {}), System::nanoTime);
+        return KeyValueStore.open(
+                engine, new StoreThreads(later::add, Runnable::run, () -> {}, false), System::nanoTime);
     }
 
     private void apply(KeyValueStore store, KvRequest request) {

@@ -14,7 +14,6 @@ final class CrashChild {
 
     public static void main(String[] args) throws IOException {
         KeyValueStore store = KeyValueStore.onDisk(Path.of(args[0]));
-        store.format().usePeriods(100);
         Random random = new Random();
         for (long index = store.lastApplied() + 1; ; index++) {
             store.apply(index, 1 + index / 1_000, command(index));

@@ -72,9 +72,6 @@ class DeferredResponsesTest {
         RandomRequests random = new RandomRequests(seed);
         List<Waiting> waiting = new ArrayList<>();
         for (int index = 1; index <= 150; index++) {
-            if (index == seed % 150) {
-                tested.format().usePeriods(1 + seed % 9);
-            }
             KvRequest request = random.command(naive.revision());
             DeferredResponses.Hold hold = tested.responses().hold();
             KvResponse outline = tested.apply(index, 1, KvCommands.encode(request));

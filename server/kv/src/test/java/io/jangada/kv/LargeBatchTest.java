@@ -156,9 +156,6 @@ class LargeBatchTest {
                 KeyValueStore twin = KeyValueStore.inMemory()) {
             hashes.put(0L, twin.stateHash());
             for (long index = 1; index <= 60; index++) {
-                if (index == seed % 70) {
-                    store.format().usePeriods(3);
-                }
                 byte[] command = KvCommands.encode(random.command(twin.revision()));
                 assertThat(store.apply(index, 1, command))
                         .as("seed %d, index %d", seed, index)

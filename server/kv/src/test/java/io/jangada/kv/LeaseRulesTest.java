@@ -183,8 +183,8 @@ class LeaseRulesTest {
 
     private static int format(Engine engine) {
         try (Snapshot state = engine.snapshot()) {
-            byte[] record = state.get(new byte[] {0});
-            return record == null ? 0 : record[7];
+            byte[] record = state.get(new byte[] {4});
+            return record == null ? 0 : record[0];
         }
     }
 
@@ -196,6 +196,7 @@ class LeaseRulesTest {
         }
         // The folder has format 1, as one of an older program version.
         try (KeyValueStore disk = KeyValueStore.onDisk(folder.resolve("disk"))) {
+            disk.format().useFiles();
             fill(disk);
             hash = disk.stateHash();
             try (KeyValueStore fromFiles = KeyValueStore.onDisk(folder.resolve("files"));
@@ -251,14 +252,14 @@ class LeaseRulesTest {
         }
     }
 
-    /** The deleted versions stay on the disk until a compaction. */
+    /** Each deletion is a row with its key. */
     @Test
     void revokingNeedsSpaceForTheDeletedKeys() {
         FailingEngine disk = new FailingEngine();
         try (KeyValueStore small = KeyValueStore.open(disk)) {
             apply(small, new LeaseGrantRequest(LEASE, 10));
-            Bytes value = Bytes.wrap(new byte[10_000]);
-            apply(small, new PutRequest(Bytes.of("a"), value, LEASE, false, false, false));
+            Bytes key = Bytes.wrap(new byte[10_000]);
+            apply(small, new PutRequest(key, key, LEASE, false, false, false));
             byte[] revoke = KvCommands.encode(new LeaseRevokeRequest(LEASE, 0));
             disk.setUsableBytes((32 << 20) + 19_000);
             assertThat(small.freesSpace(revoke)).isFalse();

@@ -55,9 +55,6 @@ class OracleTest {
         for (int round = 0; round < 10; round++) {
             try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
                 assertThat(store.lastApplied()).isEqualTo(index);
-                if (round == 3) {
-                    store.format().usePeriods(5);
-                }
                 for (int i = 0; i < 30; i++) {
                     KvRequest request = next(random, oracle);
                     index++;
@@ -79,9 +76,6 @@ class OracleTest {
             RandomRequests random = new RandomRequests(seed);
             long index = 0;
             for (int i = 0; i < REQUESTS; i++) {
-                if (i == seed * 7 % REQUESTS) {
-                    store.format().usePeriods(1 + seed % 9);
-                }
                 KvRequest request = next(random, oracle);
                 byte[] command = KvCommands.encode(request);
                 index++;

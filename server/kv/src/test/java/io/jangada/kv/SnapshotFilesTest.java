@@ -27,12 +27,17 @@ class SnapshotFilesTest {
         this.folder = folder;
     }
 
+    private static KeyValueStore withFiles(Path folder) throws IOException {
+        KeyValueStore store = KeyValueStore.onDisk(folder);
+        store.format().useFiles();
+        return store;
+    }
+
     @Test
     void randomStatesAreRestoredAndContinueAlike() throws IOException {
         for (long seed = 0; seed < 8; seed++) {
-            try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from-" + seed));
-                    KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to-" + seed))) {
-                (seed % 2 == 0 ? store : other).format().usePeriods(10);
+            try (KeyValueStore store = withFiles(folder.resolve("from-" + seed));
+                    KeyValueStore other = withFiles(folder.resolve("to-" + seed))) {
                 apply(other, new RandomRequests(seed + 5), 1, 20);
                 apply(store, new RandomRequests(seed), 1, REQUESTS);
                 try (StateSnapshot held = store.snapshot().orElseThrow()) {
@@ -47,7 +52,7 @@ class SnapshotFilesTest {
             }
             assertThat(names(folder.resolve("from-" + seed))).containsExactly("db-00000001");
             assertThat(names(folder.resolve("to-" + seed))).containsExactly("db-00000002");
-            try (KeyValueStore again = KeyValueStore.onDisk(folder.resolve("to-" + seed))) {
+            try (KeyValueStore again = withFiles(folder.resolve("to-" + seed))) {
                 assertThat(again.lastApplied()).isEqualTo(2L * REQUESTS);
             }
         }
@@ -58,8 +63,8 @@ class SnapshotFilesTest {
      */
     @Test
     void tablesAreLinkedInBothDirections() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from"));
-                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("from"));
+                KeyValueStore other = withFiles(folder.resolve("to"))) {
             fill(store, 1, 100, 1_000);
             try (StateSnapshot held = store.snapshot().orElseThrow()) {
                 List<StateFile> files = held.files();
@@ -93,8 +98,8 @@ class SnapshotFilesTest {
 
     @Test
     void laterWritesAreNotInTheCollectedFiles() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from"));
-                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("from"));
+                KeyValueStore other = withFiles(folder.resolve("to"))) {
             fill(store, 1, 50, 100);
             long hash = store.stateHash();
             try (StateSnapshot held = store.snapshot().orElseThrow()) {
@@ -112,8 +117,8 @@ class SnapshotFilesTest {
     /** The later commands fill several write buffers before the files are requested. */
     @Test
     void theFilesHaveTheCapturedStateUnderHeavyLoad() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("from"));
-                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("to"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("from"));
+                KeyValueStore other = withFiles(folder.resolve("to"))) {
             fill(store, 1, 50, 100);
             long hash = store.stateHash();
             try (StateSnapshot held = store.snapshot().orElseThrow()) {
@@ -126,9 +131,9 @@ class SnapshotFilesTest {
 
     @Test
     void aSnapshotKeepsItsStateDuringARestore() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"));
-                KeyValueStore source = KeyValueStore.onDisk(folder.resolve("two"));
-                KeyValueStore other = KeyValueStore.onDisk(folder.resolve("three"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("one"));
+                KeyValueStore source = withFiles(folder.resolve("two"));
+                KeyValueStore other = withFiles(folder.resolve("three"))) {
             fill(store, 1, 10, 10);
             long old = store.stateHash();
             fill(source, 1, 20, 10);
@@ -145,12 +150,12 @@ class SnapshotFilesTest {
 
     @Test
     void theRemainsOfACrashAreRemoved() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
+        try (KeyValueStore store = withFiles(folder)) {
             fill(store, 1, 10, 10);
         }
         Files.createDirectory(folder.resolve("captured"));
         Files.writeString(folder.resolve("captured").resolve("CURRENT"), "MANIFEST-000001\n");
-        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
+        try (KeyValueStore store = withFiles(folder)) {
             assertThat(store.lastApplied()).isEqualTo(10);
         }
         assertThat(names(folder)).containsExactly("db-00000001");
@@ -159,8 +164,8 @@ class SnapshotFilesTest {
     /** A backup can come from a longer log than that of the group which restores it. */
     @Test
     void filesOfALaterIndexAreRestored() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"));
-                KeyValueStore source = KeyValueStore.onDisk(folder.resolve("two"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("one"));
+                KeyValueStore source = withFiles(folder.resolve("two"))) {
             fill(store, 1, 10, 10);
             fill(source, 1, 20, 10);
             try (StateSnapshot newer = source.snapshot().orElseThrow()) {
@@ -174,17 +179,17 @@ class SnapshotFilesTest {
     @Test
     void invalidFilesLeaveTheOldStateUnchanged() throws IOException {
         long hash;
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("one"))) {
             fill(store, 1, 10, 10);
             hash = store.stateHash();
         }
         Path other = Files.writeString(folder.resolve("CURRENT"), "no such thing");
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("one"))) {
             assertThat(store.stateHash()).isEqualTo(hash);
             assertThatThrownBy(() -> store.restoreFiles(30, 1, List.of(StateFile.at(other))))
                     .isInstanceOf(IOException.class);
         }
-        try (KeyValueStore store = KeyValueStore.onDisk(folder.resolve("one"))) {
+        try (KeyValueStore store = withFiles(folder.resolve("one"))) {
             assertThat(store.stateHash()).isEqualTo(hash);
         }
     }

@@ -91,7 +91,9 @@ class SnapshotTest {
     void theProgressOfARemovalDoesNotChangeTheSnapshot() throws IOException {
         Deque<Runnable> never = new ArrayDeque<>();
         try (KeyValueStore lazy = KeyValueStore.open(
-                        new MemoryEngine(), new StoreThreads(never::add, Runnable::run, () -> {}), System::nanoTime);
+                        new MemoryEngine(),
+                        new StoreThreads(never::add, Runnable::run, () -> {}, false),
+                        System::nanoTime);
                 KeyValueStore tidy = KeyValueStore.inMemory()) {
             for (KeyValueStore store : new KeyValueStore[] {lazy, tidy}) {
                 for (long index = 1; index <= 3_000; index++) {

@@ -25,7 +25,6 @@ class SpaceReclaimTest {
     @Timeout(120)
     void spaceThatAReaderKeepsIsFreedAfterItsEnd(@TempDir Path folder) throws IOException {
         try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            store.format().usePeriods();
             Random random = new Random(1);
             for (int i = 0; i < VALUES; i++) {
                 byte[] value = new byte[VALUE_BYTES];

@@ -9,7 +9,6 @@ import io.jangada.kv.engine.RocksEngine;
 import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
-import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.RangeRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +18,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the change to periods on a stored folder, to which the first release has applied 40 commands. */
+/** Tests the conversion of a stored folder, to which the first release has applied 40 commands. */
 class StoreFormatTest {
     private static final int STORED = 40;
 
@@ -36,27 +35,28 @@ class StoreFormatTest {
     }
 
     @Test
-    void theFormatChangesOnlyOnRequest() throws IOException {
+    void snapshotsAreStreamsUntilFilesAreChosen() throws IOException {
         try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            applyUpTo(store, 50);
+            assertThat(hasFiles(store)).isFalse();
+            store.format().useFiles();
+            assertThat(hasFiles(store)).isTrue();
         }
-        assertThat(formatVersion()).isEqualTo(1);
+        assertThat(record(0).getInt(4)).isEqualTo(5);
         try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            store.format().usePeriods();
-            applyUpTo(store, 51);
+            assertThat(hasFiles(store)).isTrue();
         }
-        assertThat(formatVersion()).isEqualTo(512 + 1);
-        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            apply(store, new LeaseGrantRequest(7, 60));
+    }
+
+    private static boolean hasFiles(KeyValueStore store) throws IOException {
+        try (var snapshot = store.snapshot().orElseThrow()) {
+            return !snapshot.files().isEmpty();
         }
-        assertThat(formatVersion()).isEqualTo(512 + 2);
     }
 
     @Test
     void allRevisionsStayReadableUntilTheyAreCompacted() throws IOException {
         try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
             assertThat(store.lastApplied()).isEqualTo(STORED);
-            store.format().usePeriods(8);
             applyUpTo(store, 70);
         }
         try (KeyValueStore store = KeyValueStore.onDisk(folder);
@@ -73,32 +73,13 @@ class StoreFormatTest {
         }
         try (Engine engine = RocksEngine.open(folder);
                 Snapshot state = engine.snapshot();
-                Cursor history = state.scan(new byte[] {0x20}, new byte[] {0x30})) {
-            assertThat(history.next()).isFalse();
-        }
-    }
-
-    @Test
-    void aPeriodStartsWithEachFileAndIsRemovedWithItsHistory() throws IOException {
-        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            store.format().usePeriods();
-            for (int file = 1; file <= 3; file++) {
-                applyUpTo(store, file * 1_100L);
-                store.flush();
+                Cursor values = state.scan(new byte[] {0x51}, new byte[] {0x52})) {
+            int count = 0;
+            while (values.next()) {
+                count++;
             }
-            apply(store, new CompactRequest(2_300, true));
-            store.physicalCompaction(2_300).join();
-            applyUpTo(store, 4_401);
-            store.flush();
-            applyUpTo(store, 4_402);
+            assertThat(count).as("one value for each key that is not deleted").isEqualTo(6);
         }
-        long[] starts = new long[3];
-        assertThat(record(3).asLongBuffer().get(starts).remaining()).isZero();
-        assertThat(starts).containsExactly(2_202, 3_302, 4_402);
-    }
-
-    private int formatVersion() throws IOException {
-        return record(0).getInt(4);
     }
 
     private ByteBuffer record(int key) throws IOException {

@@ -55,8 +55,10 @@ final class WatchModel {
         String name = "seed " + seed + ", " + description + ", next " + next;
         WatchBatch batch = watch.poll(maxBytes);
         if (batch.compactRevision() != 0) {
-            assertThat(batch.compactRevision()).as(name).isEqualTo(oracle.compacted());
-            assertThat(next).as(name).isLessThan(oracle.compacted());
+            // The versions that the events of the compact revision have replaced are removed too.
+            long last = oracle.compacted() + (previous ? 1 : 0);
+            assertThat(batch.compactRevision()).as(name).isBetween(oracle.compacted(), last);
+            assertThat(next).as(name).isLessThan(batch.compactRevision());
             assertThat(batch.events()).isEmpty();
             assertThat(watch.poll(maxBytes).events()).isEmpty();
             ended = true;
@@ -73,7 +75,7 @@ final class WatchModel {
             }
             next++;
         }
-        if (waiting && checked > 0) {
+        if (waiting && checked > 0 && published) {
             assertThat(called).as(name + ": the listener was called").isTrue();
         }
         waiting = checked == 0;
@@ -106,10 +108,8 @@ final class WatchModel {
     }
 
     private void compare(String name, WatchEvent actual, WatchEvent expected) {
-        boolean compacted = expected.kv().modRevision() <= oracle.compacted();
-        boolean withPrevious = previous && !(compacted && actual.prevKv() == null);
         assertThat(actual)
                 .as(name)
-                .isEqualTo(withPrevious ? expected : new WatchEvent(expected.deletion(), expected.kv(), null));
+                .isEqualTo(previous ? expected : new WatchEvent(expected.deletion(), expected.kv(), null));
     }
 }

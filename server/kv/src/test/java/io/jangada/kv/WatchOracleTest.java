@@ -48,11 +48,8 @@ class WatchOracleTest {
             this.delayed = seed % 2 == 1;
             this.store = KeyValueStore.open(
                     new MemoryEngine(),
-                    new StoreThreads(Runnable::run, delayed ? publications::add : Runnable::run, () -> {}),
+                    new StoreThreads(Runnable::run, delayed ? publications::add : Runnable::run, () -> {}, false),
                     System::nanoTime);
-            if (seed % 3 != 0) {
-                store.format().usePeriods(1 + seed % 7);
-            }
         }
 
         int execute() throws IOException {

@@ -28,10 +28,14 @@ class WatchThreadsTest {
     private final BackgroundThread publication = new BackgroundThread("test-watches");
     private final KeyValueStore store = KeyValueStore.open(
             new MemoryEngine(),
-            new StoreThreads(compaction, publication, () -> {
-                compaction.close();
-                publication.close();
-            }),
+            new StoreThreads(
+                    compaction,
+                    publication,
+                    () -> {
+                        compaction.close();
+                        publication.close();
+                    },
+                    true),
             System::nanoTime);
     /** The last revision; 0 while the writer runs. */
     private volatile long finished;

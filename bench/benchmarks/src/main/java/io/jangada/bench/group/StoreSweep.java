@@ -62,7 +62,6 @@ final class StoreSweep {
     private List<@Nullable Object> measure(Path folder, int size) throws IOException {
         List<@Nullable Object> row = new ArrayList<>(List.of(size));
         try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
-            store.format().usePeriods();
             while (keys < size) {
                 put(store, keys++, INITIAL_VALUE_BYTES);
             }

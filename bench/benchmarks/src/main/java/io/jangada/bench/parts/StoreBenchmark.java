@@ -25,7 +25,6 @@ public class StoreBenchmark extends PartBenchmark {
         try {
             folder = BenchFolder.begin(Path.of("target"));
             store = KeyValueStore.onDisk(folder);
-            store.format().usePeriods();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

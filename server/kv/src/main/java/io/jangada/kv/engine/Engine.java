@@ -56,6 +56,11 @@ public interface Engine extends AutoCloseable {
         return true;
     }
 
+    /** Frees the disk space of all deleted data as {@link #tryReclaim} does, whatever the cost. */
+    default boolean tryReclaimAll() {
+        return tryReclaim(new byte[0], new byte[] {(byte) 0xFF});
+    }
+
     /**
      * Ensures that later snapshots do not keep the disk space of data that was deleted before this call.
      *

@@ -19,12 +19,6 @@ public final class EngineException extends RuntimeException {
         this.damage = null;
     }
 
-    /** Repeats the failure of another thread. */
-    EngineException(EngineException failure) {
-        super(failure.getMessage(), failure);
-        this.damage = failure.damage;
-    }
-
     private EngineException(String damage, String advice, @Nullable Throwable cause) {
         super(damage + advice, cause);
         this.damage = damage;

@@ -6,7 +6,7 @@ import java.util.NoSuchElementException;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of several cursors in key order. For each key, the first cursor with an entry or a deletion decides. */
+/** The entries of several cursors in key order. Of equal keys, the first cursor decides. */
 final class MergedCursor implements Cursor {
     private final List<Cursor> cursors;
     private final PriorityQueue<Source> waiting = new PriorityQueue<>();
@@ -25,12 +25,8 @@ final class MergedCursor implements Cursor {
                 enqueue(new Source(cursors.get(rank), rank));
             }
         }
-        Source source = current;
-        do {
-            source = source == null ? waiting.poll() : after(source);
-        } while (source != null && source.cursor instanceof ChangeCursor change && change.isDeletion());
-        current = source;
-        return source != null;
+        current = current == null ? waiting.poll() : after(current);
+        return current != null;
     }
 
     /** Moves all cursors past the key of this source, and returns the source of the next key. */

@@ -5,57 +5,60 @@ import io.jangada.api.StateFile;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 
 /**
  * The state of a database at one moment, as files: tables, which are linked and not copied, and the small files that
  * describe them.
  *
- * <p>The files are linked in the background, after all earlier batches and before any later one has reached them.
+ * <p>At that moment, the memory table is only set aside, so writing continues at once. Another thread waits for its
+ * flush and links the files, before a later batch can reach them.
  */
 final class RocksCapture implements Engine.Capture {
-    private static final String TABLE = ".sst";
     private static final String MANIFEST = "MANIFEST-";
     private static final String CURRENT = "CURRENT";
+    /** RocksDB's Java API cannot wait for a flush without starting another one. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final RocksDB db;
     private final Path folder;
     private final StoreFolder home;
     private final long number;
     private final List<StateFile> files = new ArrayList<>();
-
-    /** The names of the tables that are in no earlier snapshot. */
-    private final List<String> newTables = new ArrayList<>();
-
-    private final CompletableFuture<?> collected;
+    private final CompletableFuture<Void> collected;
     private @Nullable Exception failure;
+    /** The names of the tables and files of values that are in no earlier snapshot. */
+    private final List<String> newFiles = new ArrayList<>();
+
     private @Nullable Options options;
     private @Nullable RocksDB captured;
 
     /** Captures the database with this number. Does not wait for the disk. */
-    RocksCapture(RocksDB db, BufferedWrites writes, StoreFolder home, long number) {
-        this.db = db;
+    RocksCapture(RocksDatabase database, StoreFolder home, long number) {
+        this.db = database.db();
         this.folder = home.database(number);
         this.home = home;
         this.number = number;
-        this.collected = writes.flushAndRun(this::collect);
+        this.collected = database.flushAndRun(this::collect);
     }
 
     /** A failure ends only this capture, not the writes. */
     private void collect() {
         try {
             Path gathered = home.emptyCapture();
+            awaitFlush();
             db.disableFileDeletions();
             try {
                 RocksDB.LiveFiles live = db.getLiveFiles(false);
@@ -65,41 +68,40 @@ final class RocksCapture implements Engine.Capture {
             } finally {
                 db.enableFileDeletions();
             }
-        } catch (RocksDBException | IOException | UncheckedIOException e) {
+        } catch (RocksDBException | IOException | RuntimeException e) {
             failure = e;
         }
     }
 
     @Override
     public List<StateFile> files() throws IOException {
-        Throwable problem = await();
-        if (problem != null) {
+        collected.join();
+        if (failure != null) {
             throw new IOException(
-                    "cannot collect the files of the key-value store in " + folder + ": " + problem.getMessage(),
-                    problem);
+                    "cannot collect the files of the key-value store in " + folder + ": " + failure.getMessage(),
+                    failure);
         }
-        for (String name : newTables) {
+        for (String name : newFiles) {
             requireIntact(name);
         }
         return List.copyOf(files);
     }
 
-    /** Waits until the files are collected, and returns why that has failed; null after success. */
-    private @Nullable Throwable await() {
-        try {
-            collected.join();
-            return failure;
-        } catch (CompletionException e) {
-            return e.getCause();
+    private void awaitFlush() throws RocksDBException, IOException {
+        while (db.getLongProperty("rocksdb.num-immutable-mem-table") > 0) {
+            if (db.getLongProperty("rocksdb.background-errors") > 0) {
+                throw new IOException("a write to its files has failed");
+            }
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
     private Path capture(String name, long manifestBytes, Path gathered) throws IOException {
         Path source = folder.resolve(name);
         Path target = gathered.resolve(name);
-        if (name.endsWith(TABLE)) {
+        if (StoreFolder.isImmutable(name)) {
             if (!StoreFolder.isShared(source)) {
-                newTables.add(name);
+                newFiles.add(name);
             }
             StoreFolder.link(StateFile.at(source), target);
         } else if (name.startsWith(MANIFEST)) {
@@ -123,9 +125,9 @@ final class RocksCapture implements Engine.Capture {
     private void requireIntact(String name) throws IOException {
         Path table = folder.resolve(name);
         try {
-            RocksTables.verify(home.captureFolder().resolve(name));
-        } catch (RocksDBException e) {
-            if (!RocksDatabase.isDamage(e)) {
+            verify(home.captureFolder().resolve(name));
+        } catch (RocksDBException | DamagedStoreException e) {
+            if (e instanceof RocksDBException rocks && !RocksDatabase.isDamage(rocks)) {
                 throw new IOException(
                         "cannot read the file " + table + " of the key-value store: " + e.getMessage(), e);
             }
@@ -134,6 +136,18 @@ final class RocksCapture implements Engine.Capture {
                     "the file " + table + " of the key-value store is damaged (" + e.getMessage()
                             + "), so no snapshot can be taken. Restart this node: it then rebuilds its state from its"
                             + " own snapshot and log, or gets it from another member");
+        }
+    }
+
+    private static void verify(Path file) throws RocksDBException, IOException {
+        if (file.toString().endsWith(BlobFile.SUFFIX)) {
+            BlobFile.read(file, key -> {});
+            return;
+        }
+        try (Options few = new Options();
+                SstFileReader reader = new SstFileReader(few)) {
+            reader.open(file.toString());
+            reader.verifyChecksum();
         }
     }
 
@@ -156,7 +170,7 @@ final class RocksCapture implements Engine.Capture {
 
     @Override
     public void close() {
-        Throwable unused = await();
+        collected.join();
         RocksDB database = captured;
         if (database != null) {
             database.close();

@@ -4,6 +4,8 @@ import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -22,12 +24,20 @@ import org.rocksdb.WriteOptions;
  * crash, the database therefore has the state after some batch (docs/internals/store.md).
  */
 final class RocksDatabase implements AutoCloseable {
+    /** The memory that a change needs in a memory table, in addition to its key and value. */
+    private static final int CHANGE_BYTES = 48;
+
     private final StoreFolder home;
     private final long number;
     private final Path folder;
     private final RocksTuning tuning;
     private final RocksDB db;
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+
+    /** The action of the last {@link #flushAndRun}, and the approximate memory of the changes since that call. */
+    private volatile CompletableFuture<Void> afterFlush = CompletableFuture.completedFuture(null);
+
+    private long bytesSinceFlush;
 
     private RocksDatabase(StoreFolder home, long number, RocksTuning tuning, RocksDB db) {
         this.home = home;
@@ -43,6 +53,12 @@ final class RocksDatabase implements AutoCloseable {
         RocksTuning tuning = new RocksTuning();
         try {
             RocksDB db = RocksDB.open(tuning.options(), folder.toString());
+            try {
+                requireValues(db, folder);
+            } catch (RocksDBException e) {
+                db.close();
+                throw e;
+            }
             home.restrictFiles(number);
             return new RocksDatabase(home, number, tuning, db);
         } catch (RocksDBException e) {
@@ -50,6 +66,21 @@ final class RocksDatabase implements AutoCloseable {
             throw isDamage(e)
                     ? new DamagedStoreException(damaged(folder, String.valueOf(e.getMessage())), e)
                     : new IOException(explain(folder, e), e);
+        }
+    }
+
+    /** RocksDB checks at its start that its tables exist, but not its files of values. */
+    private static void requireValues(RocksDB db, Path folder) throws RocksDBException {
+        db.disableFileDeletions();
+        try {
+            for (BlobFile file : BlobFile.in(db, folder)) {
+                if (file.path().toFile().length() < file.totalBytes()) {
+                    String text = "the file " + file.path().getFileName() + " is missing or too short";
+                    throw new RocksDBException(text, new Status(Status.Code.Corruption, Status.SubCode.None, text));
+                }
+            }
+        } finally {
+            db.enableFileDeletions();
         }
     }
 
@@ -79,9 +110,9 @@ final class RocksDatabase implements AutoCloseable {
     }
 
     /** Returns an exception for a failed operation. If the data is damaged, also records that for the next start. */
-    EngineException failed(String what, RocksDBException e) {
+    EngineException failed(String what, Exception e) {
         String text = String.valueOf(e.getMessage());
-        if (!isDamage(e)) {
+        if (!(e instanceof RocksDBException rocks ? isDamage(rocks) : e instanceof DamagedStoreException)) {
             return new EngineException("cannot " + what + " the key-value store in " + folder + ": " + text, e);
         }
         try {
@@ -104,11 +135,25 @@ final class RocksDatabase implements AutoCloseable {
         return new RocksSnapshot(this, db);
     }
 
+    /** Writes the current value of a key again, so that its old file is not needed. */
+    synchronized void rewrite(byte[] key) {
+        try {
+            byte[] value = db.get(key);
+            if (value != null) {
+                makeRoom(key, value);
+                db.put(unlogged, key, value);
+            }
+        } catch (RocksDBException e) {
+            throw failed("write to", e);
+        }
+    }
+
     /** Adds the batch to the memory table. */
-    void write(Batch batch) {
+    synchronized void write(Batch batch) {
         try (WriteBatch changes = new WriteBatch()) {
             for (int i = 0; i < batch.size(); i++) {
                 byte[] value = batch.valueAt(i);
+                makeRoom(batch.keyAt(i), value);
                 if (value == null) {
                     changes.delete(batch.keyAt(i));
                 } else {
@@ -121,24 +166,37 @@ final class RocksDatabase implements AutoCloseable {
         }
     }
 
+    /** Keeps the memory table from becoming full, and so from being flushed, before the pending action has run. */
+    private void makeRoom(byte[] key, byte @Nullable [] value) {
+        bytesSinceFlush += CHANGE_BYTES + key.length + (value == null ? 0 : value.length);
+        if (bytesSinceFlush > RocksTuning.MEMORY_TABLE_BYTES / 4 * 3) {
+            afterFlush.join();
+        }
+    }
+
+    /**
+     * Starts to flush the memory table, and runs an action on another thread. Later batches reach no file until the
+     * action has ended. The action must not throw an exception.
+     */
+    synchronized CompletableFuture<Void> flushAndRun(Runnable action) {
+        afterFlush.join();
+        try (FlushOptions aside = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+            db.flush(aside);
+        } catch (RocksDBException e) {
+            throw failed("flush", e);
+        }
+        bytesSinceFlush = 0;
+        afterFlush = CompletableFuture.runAsync(action, task -> new Thread(task, "jangada-kv-capture").start());
+        return afterFlush;
+    }
+
     /** Makes the memory table durable. Waits first if RocksDB lags behind with merging its tables. */
     void flush() {
+        afterFlush.join();
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             db.flush(options);
         } catch (RocksDBException e) {
             throw failed("flush", e);
-        }
-    }
-
-    /** Adds the changes atomically and durably, after all earlier ones. */
-    void add(WriteBuffer buffer) {
-        flush();
-        try {
-            RocksTables.add(buffer, db, tuning.options(), folder);
-        } catch (RocksDBException e) {
-            throw failed("write to", e);
-        } catch (IOException e) {
-            throw new EngineException("cannot write to the key-value store in " + folder + ": " + e, e);
         }
     }
 
@@ -162,6 +220,7 @@ final class RocksDatabase implements AutoCloseable {
 
     @Override
     public void close() {
+        afterFlush.join();
         try {
             db.closeE();
         } catch (RocksDBException e) {

@@ -1,7 +1,6 @@
 package io.jangada.kv.engine;
 
 import io.jangada.api.StateFile;
-import io.jangada.kv.memory.ChunkPool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,26 +15,27 @@ public final class RocksEngine implements Engine {
     private final StoreFolder home;
     private final long number;
     private final Path folder;
-    private final ChunkPool pool;
     private final RocksReclaim reclaim;
     private final RocksDatabase database;
-    private final BufferedWrites writes;
     private boolean replaced;
     private boolean closed;
 
-    private RocksEngine(StoreFolder home, long number, ChunkPool pool) throws IOException {
+    private RocksEngine(StoreFolder home, long number) throws IOException {
         this.home = home;
         this.number = number;
         this.folder = home.database(number);
-        this.pool = pool;
-        this.reclaim = new RocksReclaim(folder);
         this.database = RocksDatabase.open(home, number);
-        this.writes = new BufferedWrites(database, pool);
+        this.reclaim = new RocksReclaim(database, folder);
     }
 
-    /** Returns how much direct memory all stores on disk use at most, in a JVM with this limit for direct memory. */
+    /**
+     * Returns 0.
+     *
+     * @deprecated stores use no direct memory
+     */
+    @Deprecated
     public static long directMemoryBytes(long limitBytes) {
-        return ChunkPool.sharedBytes(limitBytes);
+        return 0;
     }
 
     /** Loads the native library early. If that fails, {@link #open} tries again and reports the reason. */
@@ -45,10 +45,6 @@ public final class RocksEngine implements Engine {
 
     /** Opens the store in this folder and creates the folder if necessary. */
     public static RocksEngine open(Path folder) throws IOException {
-        return open(folder, ChunkPool.FOR_BUFFERS);
-    }
-
-    static RocksEngine open(Path folder, ChunkPool pool) throws IOException {
         StoreFolder home = StoreFolder.open(folder);
         long newest = home.newest();
         String damage = home.damageOf(newest);
@@ -56,10 +52,9 @@ public final class RocksEngine implements Engine {
             throw new DamagedStoreException(RocksDatabase.damaged(home.database(newest), damage), null);
         }
         RocksLibrary.load(home);
-        RocksEngine engine = new RocksEngine(home, newest, pool);
+        RocksEngine engine = new RocksEngine(home, newest);
         try {
             home.removeAllBut(engine.number);
-            RocksTables.removeUnfinished(engine.folder);
             return engine;
         } catch (Throwable e) {
             engine.close();
@@ -74,22 +69,17 @@ public final class RocksEngine implements Engine {
 
     @Override
     public Snapshot snapshot() {
-        return writes.snapshot();
+        return database.snapshot();
     }
 
     @Override
     public void write(Batch batch) {
-        writes.write(batch);
+        database.write(batch);
     }
 
     @Override
     public void flush() {
-        writes.flush();
-    }
-
-    @Override
-    public long flushes() {
-        return writes.flushes();
+        database.flush();
     }
 
     @Override
@@ -99,7 +89,7 @@ public final class RocksEngine implements Engine {
 
     @Override
     public boolean prepareReclaim() {
-        boolean fits = reclaim.hasSpaceFor(writes.sizeBytes());
+        boolean fits = reclaim.hasSpaceFor(unflushedBytes());
         if (fits) {
             flush();
         }
@@ -109,17 +99,23 @@ public final class RocksEngine implements Engine {
     @Override
     public boolean tryReclaim(byte[] from, byte[] to) {
         try {
-            return prepareReclaim() && reclaim.run(database.db(), from, to);
+            return prepareReclaim() && reclaim.run(from, to);
         } catch (RocksDBException e) {
             throw database.failed("compact", e);
         }
     }
 
     @Override
+    public boolean tryReclaimAll() {
+        reclaim.wantAll();
+        return Engine.super.tryReclaimAll();
+    }
+
+    @Override
     public boolean finishReclaim() {
         try {
-            return reclaim.removeDeletions(database.db());
-        } catch (RocksDBException e) {
+            return reclaim.finish();
+        } catch (RocksDBException | IOException e) {
             throw database.failed("compact", e);
         }
     }
@@ -136,15 +132,15 @@ public final class RocksEngine implements Engine {
 
     @Override
     public long sizeOf(byte[] from, byte[] to) {
-        try (Layers.State state = writes.snapshot()) {
-            return database.sizeOf(from, to) + state.bufferedBytes(from, to);
-        }
+        return database.sizeOf(from, to);
     }
 
     /** Does not count the files that a running rewrite creates or has replaced. */
     @Override
     public long sizeBytes() {
-        return unflushedBytes() + database.property("rocksdb.live-sst-files-size");
+        return unflushedBytes()
+                + database.property("rocksdb.live-sst-files-size")
+                + database.property("rocksdb.live-blob-file-size");
     }
 
     @Override
@@ -153,7 +149,7 @@ public final class RocksEngine implements Engine {
     }
 
     private long unflushedBytes() {
-        return database.property("rocksdb.cur-size-all-mem-tables") + writes.sizeBytes();
+        return database.property("rocksdb.cur-size-all-mem-tables");
     }
 
     /** Writes the new database under a temporary name, makes it durable, and renames it. */
@@ -164,13 +160,13 @@ public final class RocksEngine implements Engine {
     }
 
     private Engine finish(Filling filling) throws IOException {
-        try (RocksEngine fresh = new RocksEngine(home, StoreFolder.UNFINISHED, pool)) {
+        try (RocksEngine fresh = new RocksEngine(home, StoreFolder.UNFINISHED)) {
             filling.into(fresh);
             fresh.flush();
         }
         home.adopt(number + 1);
         replaced = true;
-        return new RocksEngine(home, number + 1, pool);
+        return new RocksEngine(home, number + 1);
     }
 
     /** Links tables instead of copying them where the file system allows it: RocksDB never modifies a table. */
@@ -183,7 +179,7 @@ public final class RocksEngine implements Engine {
 
     @Override
     public Optional<Capture> capture() {
-        return Optional.of(new RocksCapture(database.db(), writes, home, number));
+        return Optional.of(new RocksCapture(database, home, number));
     }
 
     /** Closes the database. Call {@link #flush} first to be sure that the last writes are durable. */
@@ -193,9 +189,7 @@ public final class RocksEngine implements Engine {
             return;
         }
         closed = true;
-        try (database) {
-            writes.close();
-        }
+        database.close();
         if (replaced) {
             home.removeIfPossible(number);
         }

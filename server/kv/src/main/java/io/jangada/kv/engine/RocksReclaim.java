@@ -1,7 +1,11 @@
 package io.jangada.kv.engine;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +31,31 @@ final class RocksReclaim {
     /** In this time, a disk with 1 GB/s writes less than a fifth of {@link #LEAST_FREE_BYTES}. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /**
+     * A file of values is replaced if at least this fraction of it is deleted. So each pass frees half of what it
+     * writes.
+     */
+    private static final int USUAL_FRACTION = 3;
+    /** The same fraction if all space is wanted. */
+    private static final int SMALL_FRACTION = 50;
+
+    /** The values that one pass moves, at most. The old files stay until the next pass. */
+    private static final long MOVED_BYTES = 256L << 20;
+
+    private final RocksDatabase database;
+    private final RocksDB db;
     private final Path folder;
+    private int fraction = USUAL_FRACTION;
     private @Nullable CompactRangeOptions running;
     private volatile boolean ended;
+    /** The first and the last key whose value was moved, while tables still have the old addresses. */
+    private final TreeSet<byte[]> moved = new TreeSet<>(Arrays::compareUnsigned);
+    /** The sequence number of RocksDB after the last move. Older snapshots keep the old addresses. */
+    private long movedAt;
 
-    RocksReclaim(Path folder) {
+    RocksReclaim(RocksDatabase database, Path folder) {
+        this.database = database;
+        this.db = database.db();
         this.folder = folder;
     }
 
@@ -49,17 +73,80 @@ final class RocksReclaim {
      *
      * @return whether all tables were rewritten; if not, the disk has too little space or {@link #end} was called
      */
-    boolean run(RocksDB db, byte[] from, byte[] to) throws RocksDBException {
+    boolean run(byte[] from, byte[] to) throws RocksDBException {
         long before = Long.MAX_VALUE;
-        long size = sizeOf(db);
+        long size = size();
         while (!ended && size < before && usableBytes() >= LEAST_FREE_BYTES) {
-            if (attempt(db, from, to, BottommostLevelCompaction.kSkip)) {
+            if (attempt(from, to, BottommostLevelCompaction.kSkip)) {
                 return true;
             }
             before = size;
-            size = sizeOf(db);
+            size = size();
         }
         return false;
+    }
+
+    /** Makes {@link #finish} also replace files with few deleted values, until it has succeeded. */
+    void wantAll() {
+        fraction = SMALL_FRACTION;
+    }
+
+    /** Frees the space that {@link #run} has left. Returns false if readers or the free space have prevented that. */
+    boolean finish() throws RocksDBException, IOException {
+        boolean done = removeOldAddresses() && removeDeletions() && moveRemainingValues();
+        fraction = done ? USUAL_FRACTION : fraction;
+        return done;
+    }
+
+    /**
+     * Writes the remaining values of mostly deleted files again. RocksDB deletes such a file when no table refers to
+     * it. Its own collection would also copy all older files, however few of their values are deleted.
+     */
+    private boolean moveRemainingValues() throws RocksDBException, IOException {
+        boolean all = true;
+        long bytes = 0;
+        for (BlobFile file : BlobFile.in(db, folder)) {
+            if (file.garbageBytes() > 0 && file.garbageBytes() >= file.totalBytes() / fraction) {
+                all = false;
+                long remaining = file.totalBytes() - file.garbageBytes();
+                if (bytes < MOVED_BYTES && hasSpaceFor(2 * (bytes + remaining))) {
+                    bytes += remaining;
+                    move(file);
+                }
+            }
+        }
+        movedAt = db.getLatestSequenceNumber();
+        return all;
+    }
+
+    private void move(BlobFile file) throws IOException {
+        try {
+            BlobFile.read(file.path(), key -> {
+                database.rewrite(key);
+                moved.add(key);
+                if (moved.size() > 2) {
+                    moved.remove(moved.higher(moved.first()));
+                }
+            });
+        } catch (NoSuchFileException e) {
+            return; // RocksDB has deleted the file meanwhile.
+        }
+    }
+
+    /** Returns whether no table refers to the old file of a moved value. */
+    private boolean removeOldAddresses() throws RocksDBException {
+        if (!moved.isEmpty() && oldestSnapshot() >= movedAt) {
+            database.flush();
+            if (run(moved.first(), moved.last())) {
+                moved.clear();
+            }
+        }
+        return moved.isEmpty();
+    }
+
+    private long oldestSnapshot() throws RocksDBException {
+        boolean none = db.getLongProperty("rocksdb.num-snapshots") == 0;
+        return none ? Long.MAX_VALUE : db.getLongProperty("rocksdb.oldest-snapshot-sequence");
     }
 
     /**
@@ -67,16 +154,15 @@ final class RocksReclaim {
      *
      * @return whether all such tables were rewritten
      */
-    boolean removeDeletions(RocksDB db) throws RocksDBException {
-        long oldestSnapshot = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+    private boolean removeDeletions() throws RocksDBException {
+        long oldestSnapshot = oldestSnapshot();
         int lastLevel = db.numberLevels() - 1;
         boolean all = true;
         for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
             if (table.level() == lastLevel && hasDeletions(table)) {
                 all &= table.largestSeqno() <= oldestSnapshot
                         && hasSpaceFor(table.size())
-                        && attempt(
-                                db, table.smallestKey(), table.largestKey(), BottommostLevelCompaction.kForceOptimized);
+                        && attempt(table.smallestKey(), table.largestKey(), BottommostLevelCompaction.kForceOptimized);
             }
         }
         return all;
@@ -99,12 +185,11 @@ final class RocksReclaim {
         }
     }
 
-    private static long sizeOf(RocksDB db) throws RocksDBException {
-        return db.getLongProperty("rocksdb.total-sst-files-size");
+    private long size() throws RocksDBException {
+        return db.getLongProperty("rocksdb.total-sst-files-size") + db.getLongProperty("rocksdb.total-blob-file-size");
     }
 
-    private boolean attempt(RocksDB db, byte[] from, byte[] to, BottommostLevelCompaction lastLevel)
-            throws RocksDBException {
+    private boolean attempt(byte[] from, byte[] to, BottommostLevelCompaction lastLevel) throws RocksDBException {
         // RocksDB detects a later change of this option only if it was set before the start.
         try (CompactRangeOptions options = new CompactRangeOptions()
                 .setBottommostLevelCompaction(lastLevel)

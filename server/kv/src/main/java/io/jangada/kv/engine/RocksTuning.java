@@ -21,7 +21,7 @@ import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
  * The options of RocksDB. One store uses about 32 MiB of native memory for a cache that also holds indexes and filters,
- * and up to 32 MiB for memory tables while {@link BufferedWrites} has no memory.
+ * and up to 64 MiB for memory tables.
  */
 final class RocksTuning implements AutoCloseable {
     private static final long CACHE_BYTES = 32L << 20;
@@ -36,6 +36,11 @@ final class RocksTuning implements AutoCloseable {
     private static final double INDEX_SHARE = 0.6;
 
     private static final long TABLE_BYTES = 16L << 20;
+    static final long MEMORY_TABLE_BYTES = 32L << 20;
+    /** Values of this size go to files of their own. Merging tables then copies only their addresses. */
+    private static final int LEAST_BLOB_BYTES = 256;
+    /** RocksDB starts a new file with the list of its tables at this size. Each snapshot copies that file. */
+    private static final long MANIFEST_BYTES = 1L << 20;
 
     /**
      * The approximate amount of data that RocksDB rewrites in one step. The disk needs space for the old and the new
@@ -43,8 +48,8 @@ final class RocksTuning implements AutoCloseable {
      */
     private static final long STEP_BYTES = 64L << 20;
 
-    /** The number of new tables from which on they are merged. A full write buffer adds about two. */
-    private static final int NEW_TABLES = 16;
+    /** The number of new tables from which on they are merged. */
+    private static final int NEW_TABLES = 8;
 
     /** LZ4 skips data without repetitions faster at a negative level. */
     private static final int COMPRESSION_LEVEL = -8;
@@ -77,7 +82,13 @@ final class RocksTuning implements AutoCloseable {
         options = withoutRewriteOfLastLevel()
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(table)
-                .setWriteBufferSize(TABLE_BYTES)
+                .setWriteBufferSize(MEMORY_TABLE_BYTES)
+                .setEnableBlobFiles(true)
+                .setMinBlobSize(LEAST_BLOB_BYTES)
+                .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
+                // One thread writes at a time.
+                .setAllowConcurrentMemtableWrite(false)
                 .setMaxWriteBufferNumber(2)
                 .setTargetFileSizeBase(TABLE_BYTES)
                 .setMaxBytesForLevelBase(STEP_BYTES)

@@ -196,7 +196,7 @@ record StoreFolder(Path folder) {
         Path target = PrivateFiles.createFolder(database(UNFINISHED));
         for (StateFile file : files) {
             Path copy = target.resolve(file.name());
-            if (file.name().endsWith(TABLE)) {
+            if (isImmutable(file.name())) {
                 link(file, copy);
             } else {
                 copy(file, copy);
@@ -204,6 +204,11 @@ record StoreFolder(Path folder) {
             sync(copy, StandardOpenOption.WRITE);
         }
         sync(target, StandardOpenOption.READ);
+    }
+
+    /** Returns whether RocksDB never modifies the file with this name: a table or a file of values. */
+    static boolean isImmutable(String name) {
+        return name.endsWith(TABLE) || name.endsWith(BlobFile.SUFFIX);
     }
 
     /** Creates a hard link to a file that is never modified, or a copy if the file system does not support that. */

@@ -1,5 +1,6 @@
 package io.jangada.kv.model;
 
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,23 @@ public interface RangeScan extends AutoCloseable {
     /** Returns the next key-value pair of the response, or null after the last one. */
     @Nullable
     KeyValue next();
+
+    /**
+     * Moves past the next pair without reading its value, to find the size of the response.
+     *
+     * @param listener receives the pair with an empty value, and the length of its value in bytes
+     * @return false after the last pair
+     */
+    default boolean skip(ObjIntConsumer<KeyValue> listener) {
+        KeyValue kv = next();
+        if (kv != null) {
+            listener.accept(
+                    new KeyValue(
+                            kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), Bytes.EMPTY, kv.lease()),
+                    kv.value().length());
+        }
+        return kv != null;
+    }
 
     /** Returns to the start of the response. */
     void restart();

@@ -6,6 +6,7 @@ import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,18 @@ public final class AlarmTable {
                 }
             }
         }
+        return List.copyOf(alarms);
+    }
+
+    /** Returns the alarms after a change that had an effect, in the order of {@link #all}. */
+    static List<Alarm> after(List<Alarm> before, AlarmChangeRequest request) {
+        Alarm changed = request.alarm();
+        List<Alarm> alarms = new ArrayList<>(before);
+        alarms.removeIf(alarm -> alarm.type() == changed.type() && alarm.member() == changed.member());
+        if (request.raise()) {
+            alarms.add(changed);
+        }
+        alarms.sort(Comparator.comparing(Alarm::type).thenComparing(Alarm::member, Long::compareUnsigned));
         return List.copyOf(alarms);
     }
 

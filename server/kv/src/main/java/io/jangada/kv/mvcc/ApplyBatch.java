@@ -3,7 +3,8 @@ package io.jangada.kv.mvcc;
 import io.jangada.kv.auth.AuthChanges;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.RequestAccess;
-import io.jangada.kv.engine.Batch;
+import io.jangada.kv.engine.Engine;
+import io.jangada.kv.index.Index;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.AuthRequest;
@@ -36,17 +37,20 @@ import java.util.Set;
  */
 public final class ApplyBatch implements AutoCloseable {
     private final View state;
+    private final Draft draft;
     private final Overlay overlay;
     private final Map<Long, Lease> leases = new LinkedHashMap<>();
     private Meta meta;
     private AuthState auth;
-    private boolean alarmsChanged;
+    private List<Alarm> alarms;
     private boolean postponesLeases;
 
     /** Creates an empty batch on top of the current view, which is closed with the batch. */
-    public ApplyBatch(View state, Views views, AuthState auth) {
+    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms) {
         this.state = state;
-        this.overlay = new Overlay(state, views);
+        this.draft = new Draft(state);
+        this.overlay = new Overlay(state.records());
+        this.alarms = alarms;
         this.meta = state.meta();
         this.auth = auth;
     }
@@ -67,8 +71,8 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     /** Returns the alarms after the commands so far. */
-    public List<Alarm> alarmsAfter(List<Alarm> alarmsBefore) {
-        return alarmsChanged ? AlarmTable.all(overlay) : alarmsBefore;
+    public List<Alarm> alarms() {
+        return alarms;
     }
 
     /** Returns the users, roles and permissions after the commands so far. */
@@ -84,7 +88,7 @@ public final class ApplyBatch implements AutoCloseable {
             Set<Long> checked = new HashSet<>();
             KvRequest admitted = RequestAccess.admit(auth, request, (lease, action) -> {
                 if (checked.add(lease)) {
-                    LeaseTable.forEachKey(overlay, lease, action);
+                    LeaseTable.forEachKey(draft.index(), lease, action);
                 }
             });
             response = execute(index, admitted);
@@ -97,20 +101,20 @@ public final class ApplyBatch implements AutoCloseable {
 
     /** Returns the complete response to the last command. */
     public KvResponse complete(KvRequest request, KvResponse outline) {
-        return new ResponseData(overlay, meta.revision(), 0, unused -> {}).addTo(outline, request);
+        return new ResponseData(draft, 0, unused -> {}).addTo(outline, request);
     }
 
     private KvResponse execute(long index, KvRequest request) {
         if (request instanceof PutRequest put) {
             KvException.throwIf(
                     put.lease() == 0 || LeaseTable.contains(overlay, put.lease()) ? null : KvError.LEASE_NOT_FOUND);
-            Changes changes = new Changes(overlay, meta.revision());
+            Changes changes = new Changes(draft, meta.revision());
             KvResponse response = changes.put(put);
             advance(changes);
             return response;
         }
         if (request instanceof DeleteRangeRequest delete) {
-            Changes changes = new Changes(overlay, meta.revision());
+            Changes changes = new Changes(draft, meta.revision());
             KvResponse response = changes.delete(delete);
             advance(changes);
             return response;
@@ -138,7 +142,7 @@ public final class ApplyBatch implements AutoCloseable {
         }
         if (request instanceof AlarmChangeRequest change) {
             boolean changed = AlarmTable.change(overlay, change);
-            alarmsChanged |= changed;
+            alarms = changed ? AlarmTable.after(alarms, change) : alarms;
             return new KvResponse.AlarmChange(meta.revision(), changed);
         }
         if (request instanceof AuthRequest change) {
@@ -154,9 +158,10 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     private KvResponse transact(TxnRequest request) {
-        Transaction transaction = Transaction.choose(overlay, request);
-        KvException.throwIf(transaction.check(overlay, meta));
-        Changes changes = new Changes(overlay, meta.revision());
+        Transaction transaction = Transaction.choose(draft, request);
+        KvException.throwIf(transaction.check(draft, meta, lease -> LeaseTable.contains(overlay, lease)));
+        Runnable revert = transaction.needsExistingKeys() ? draft.savepoint() : () -> {};
+        Changes changes = new Changes(draft, meta.revision());
         try {
             KvResponse response = transaction.carryOut(changes);
             advance(changes);
@@ -164,7 +169,7 @@ public final class ApplyBatch implements AutoCloseable {
         } catch (KvException e) {
             // The transaction deletes a key and then puts it with ignore_value. The check before the transaction cannot
             // detect that. etcd crashes here.
-            PartialChanges.revert(overlay, meta.revision());
+            revert.run();
             throw e;
         }
     }
@@ -192,7 +197,7 @@ public final class ApplyBatch implements AutoCloseable {
         if (request.renewedAt() != LeaseRevokeRequest.ANY && request.renewedAt() != lease.renewedAt()) {
             return new KvResponse.LeaseRevoke(meta.revision(), false);
         }
-        Changes changes = new Changes(overlay, meta.revision());
+        Changes changes = new Changes(draft, meta.revision());
         changes.deleteKeysOf(request.id());
         LeaseTable.remove(overlay, request.id());
         leases.put(request.id(), new Lease(request.id(), 0, 0));
@@ -215,17 +220,22 @@ public final class ApplyBatch implements AutoCloseable {
         meta = meta.revised(changes.revision(), meta.compactRevision());
     }
 
-    /** Returns all changes as one batch, with the last applied entry. Term 0 means unknown. */
-    Batch finish(long appliedIndex, long appliedTerm) {
+    /**
+     * Writes all changes with the last applied entry, and returns the new index. Term 0 means unknown. Large changes
+     * are written in parts. Only the last part has the new revision, so a crash before it loses the whole batch.
+     */
+    Index writeTo(Engine engine, long appliedIndex, long appliedTerm) {
         meta = meta.applied(appliedIndex, appliedTerm);
-        Batch batch = overlay.toBatch();
-        meta.writeTo(batch);
-        return batch;
+        BatchParts parts = new BatchParts(engine);
+        draft.addTo(parts);
+        overlay.addTo(parts.batch());
+        meta.writeTo(parts.batch());
+        parts.write();
+        return draft.index();
     }
 
     @Override
     public void close() {
-        overlay.close();
         state.close();
     }
 }

@@ -1,25 +1,29 @@
 package io.jangada.kv.mvcc;
 
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowCursor;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.DeleteRangeRequest;
-import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.PutRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one request. They share one new revision and are numbered in order. The responses are outlines (see
  * {@link ResponseData}).
  */
 final class Changes {
-    private final Overlay overlay;
+    private final Draft draft;
     private final long before;
     private int count;
 
-    Changes(Overlay overlay, long revisionBefore) {
-        this.overlay = overlay;
+    Changes(Draft draft, long revisionBefore) {
+        this.draft = draft;
         this.before = revisionBefore;
     }
 
@@ -35,58 +39,55 @@ final class Changes {
      *     not exist; nothing has changed then
      */
     KvResponse.Put put(PutRequest request) {
-        byte[] recordKey = RecordKeys.current(request.key());
-        byte[] old = overlay.get(recordKey);
+        Row old = draft.index().get(request.key(), Moment.NOW);
         if (old == null && (request.ignoreValue() || request.ignoreLease())) {
             throw new KvException(KvError.KEY_NOT_FOUND);
         }
         long revision = before + 1;
-        Bytes value = old != null && request.ignoreValue() ? Version.value(old) : request.value();
-        long lease = old != null && request.ignoreLease() ? Version.lease(old) : request.lease();
-        long create = old == null ? revision : Version.create(old);
-        long version = old == null ? 1 : Version.version(old) + 1;
-        if (old != null) {
-            overlay.append(overlay.history().recordKey(request.key(), revision, count), old);
+        int sub = nextSub();
+        Row row = new Row(
+                request.key().array(),
+                new Row.Place(revision, sub, sub),
+                old == null ? revision : old.create(),
+                old == null ? 1 : old.version() + 1,
+                old != null && request.ignoreLease() ? old.lease() : request.lease(),
+                old != null && request.ignoreValue()
+                        ? old.valueBytes()
+                        : request.value().length());
+        if (old != null && request.ignoreValue()) {
+            draft.addWithValueOf(row, old);
+        } else {
+            draft.add(row, request.value());
         }
-        overlay.put(recordKey, Version.encode(new KeyValue(request.key(), create, revision, version, value, lease)));
-        LeaseTable.move(overlay, request.key(), old == null ? 0 : Version.lease(old), lease);
-        record(new KeyChange(false, old != null, request.key()));
         return new KvResponse.Put(revision, null);
     }
 
     KvResponse.DeleteRange delete(DeleteRangeRequest request) {
-        long deleted = 0;
-        KeyRange range = KeyRange.of(request.key(), request.rangeEnd());
-        // The iteration sees the keys that existed when it started. Deleting them meanwhile does not affect it.
-        try (Versions versions = Versions.current(overlay, range)) {
-            while (versions.next()) {
-                delete(versions.key(), versions.version());
-                deleted++;
-            }
+        int first = count;
+        RowCursor versions = draft.index().versions(KeyRange.of(request.key(), request.rangeEnd()), Moment.NOW);
+        for (Row row = versions.next(); row != null; row = versions.next()) {
+            delete(row);
         }
-        return new KvResponse.DeleteRange(revision(), deleted, List.of());
+        return new KvResponse.DeleteRange(revision(), count - first, List.of());
     }
 
     /** Deletes all keys that are attached to the lease, in order. */
     void deleteKeysOf(long lease) {
-        LeaseTable.forEachKey(overlay, lease, key -> {
-            byte[] old = overlay.get(RecordKeys.current(key));
-            if (old != null) {
-                delete(key, old);
-            }
-        });
+        for (Row row = firstKeyOf(lease); row != null; row = firstKeyOf(lease)) {
+            delete(row);
+        }
     }
 
-    private void delete(Bytes key, byte[] old) {
-        overlay.append(overlay.history().recordKey(key, before + 1, count), old);
-        overlay.delete(RecordKeys.current(key));
-        LeaseTable.move(overlay, key, Version.lease(old), 0);
-        record(new KeyChange(true, true, key));
+    private @Nullable Row firstKeyOf(long lease) {
+        return draft.index().ofLease(lease).next();
     }
 
-    private void record(KeyChange event) {
-        overlay.append(RecordKeys.event(before + 1, count), event.encode());
+    private void delete(Row version) {
+        draft.add(Row.deletion(version.key().array(), before + 1, nextSub()), Bytes.EMPTY);
+    }
+
+    private int nextSub() {
         count = Math.addExact(count, 1);
-        overlay.writeIfLarge();
+        return count - 1;
     }
 }

@@ -1,7 +1,9 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Keyspace;
-import io.jangada.kv.model.Bytes;
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowCursor;
 import io.jangada.kv.model.Compare;
 import io.jangada.kv.model.Compare.Target;
 import java.util.List;
@@ -10,24 +12,23 @@ import java.util.List;
 final class Comparisons {
     private Comparisons() {}
 
-    static boolean hold(Keyspace keyspace, List<Compare> compares) {
+    static boolean hold(State state, List<Compare> compares) {
         for (Compare compare : compares) {
-            if (!holds(keyspace, compare)) {
+            if (!holds(state, compare)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean holds(Keyspace keyspace, Compare compare) {
+    private static boolean holds(State state, Compare compare) {
         boolean any = false;
         KeyRange range = KeyRange.of(compare.key(), compare.rangeEnd());
-        try (Versions versions = Versions.current(keyspace, range)) {
-            while (versions.next()) {
-                any = true;
-                if (!accepts(compare, order(compare, versions.version()))) {
-                    return false;
-                }
+        RowCursor versions = state.index().versions(range, Moment.NOW);
+        for (Row row = versions.next(); row != null; row = versions.next()) {
+            any = true;
+            if (!accepts(compare, order(state, compare, row))) {
+                return false;
             }
         }
         if (any) {
@@ -37,18 +38,14 @@ final class Comparisons {
         return compare.target() != Target.VALUE && accepts(compare, Long.compare(0, compare.number()));
     }
 
-    private static int order(Compare compare, byte[] version) {
+    private static int order(State state, Compare compare, Row row) {
         return switch (compare.target()) {
-            case VERSION -> Long.compare(Version.version(version), compare.number());
-            case CREATE -> Long.compare(Version.create(version), compare.number());
-            case MOD -> Long.compare(Version.mod(version), compare.number());
-            case LEASE -> Long.compare(Version.lease(version), compare.number());
-            case VALUE -> orderOfValues(Version.value(version), compare.value());
+            case VERSION -> Long.compare(row.version(), compare.number());
+            case CREATE -> Long.compare(row.create(), compare.number());
+            case MOD -> Long.compare(row.mod(), compare.number());
+            case LEASE -> Long.compare(row.lease(), compare.number());
+            case VALUE -> state.valueOf(row).compareTo(compare.value());
         };
-    }
-
-    private static int orderOfValues(Bytes value, Bytes operand) {
-        return value.compareTo(operand);
     }
 
     private static boolean accepts(Compare compare, int order) {

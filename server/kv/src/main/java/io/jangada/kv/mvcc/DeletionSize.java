@@ -1,21 +1,22 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Engine;
-import io.jangada.kv.engine.Snapshot;
+import io.jangada.kv.index.Index;
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowCursor;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.TxnRequest;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Estimates how much a deletion writes. A deleted version is moved to the history, where it stays until a compaction.
- * So a deletion needs as much disk space as the data that it deletes.
- */
+/** Estimates how much a deletion writes: one row with the key for each deleted key. */
 public final class DeletionSize {
     /** Disk space that is reserved for compactions. */
     private static final long KEPT_BYTES = 32L << 20;
+    /** The size of a row on disk, without its key. */
+    private static final int ROW_BYTES = 32;
 
     private DeletionSize() {}
 
@@ -23,9 +24,10 @@ public final class DeletionSize {
      * Returns whether the disk has enough space for the request and a compaction after it. The request must not contain
      * puts.
      */
-    public static boolean fits(KvRequest request, Engine engine) {
-        long usable = engine.usableBytes();
-        return usable == Long.MAX_VALUE || !deletes(request) || of(request, engine) <= (usable - KEPT_BYTES) / 2;
+    public static boolean fits(KvRequest request, Index index, long usableBytes) {
+        return usableBytes == Long.MAX_VALUE
+                || !deletes(request)
+                || of(request, index) <= (usableBytes - KEPT_BYTES) / 2;
     }
 
     /**
@@ -41,29 +43,25 @@ public final class DeletionSize {
         return branch.stream().anyMatch(DeletionSize::deletes);
     }
 
-    private static long of(KvRequest request, Engine engine) {
+    private static long of(KvRequest request, Index index) {
         if (request instanceof DeleteRangeRequest delete) {
-            KeyRange range = KeyRange.of(delete.key(), delete.rangeEnd());
-            return range.isEmpty() ? 0 : engine.sizeOf(range.currentFrom(), range.currentTo());
+            return of(index.versions(KeyRange.of(delete.key(), delete.rangeEnd()), Moment.NOW));
         }
         if (request instanceof LeaseRevokeRequest revoke) {
-            return ofKeys(revoke.id(), engine);
+            return of(index.ofLease(revoke.id()));
         }
-        return request instanceof TxnRequest txn ? Math.max(of(txn.success(), engine), of(txn.failure(), engine)) : 0;
+        return request instanceof TxnRequest txn ? Math.max(of(txn.success(), index), of(txn.failure(), index)) : 0;
     }
 
-    private static long ofKeys(long lease, Engine engine) {
-        LongAdder bytes = new LongAdder();
-        try (Snapshot state = engine.snapshot()) {
-            LeaseTable.forEachKey(state, lease, key -> {
-                byte[] version = state.get(RecordKeys.current(key));
-                bytes.add((long) key.length() + (version == null ? 0 : version.length));
-            });
+    private static long of(RowCursor versions) {
+        long bytes = 0;
+        for (Row row = versions.next(); row != null; row = versions.next()) {
+            bytes += ROW_BYTES + row.key().length();
         }
-        return bytes.sum();
+        return bytes;
     }
 
-    private static long of(List<KvRequest> branch, Engine engine) {
-        return branch.stream().mapToLong(step -> of(step, engine)).sum();
+    private static long of(List<KvRequest> branch, Index index) {
+        return branch.stream().mapToLong(step -> of(step, index)).sum();
     }
 }

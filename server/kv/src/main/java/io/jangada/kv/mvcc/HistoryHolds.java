@@ -3,28 +3,65 @@ package io.jangada.kv.mvcc;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Determines how much history may be removed while responses still need it. Not thread-safe. */
-final class HistoryHolds {
-    /** The number of open holds for each compact revision. */
+/**
+ * Decides how much history may be removed while readers need it. A compaction unlinks rows that all views share, so
+ * each reader holds the oldest revision that it may read. Thread-safe.
+ */
+public final class HistoryHolds {
+    /** The number of open holds for each revision. */
     private final NavigableMap<Long, Integer> holds = new TreeMap<>();
 
-    private long compactRevision;
+    private volatile Runnable whenReleased = () -> {};
+    /** The oldest revision whose state and events are complete. */
+    private volatile long oldest;
+    /** The revision whose holds have stopped the last removal. */
+    private long blocking = Long.MIN_VALUE;
 
-    /** Records a compact revision and returns the revision before which changes may be removed. */
-    long removableBefore(long revision) {
-        compactRevision = Math.max(compactRevision, revision);
-        return holds.isEmpty() ? compactRevision : holds.firstKey();
+    HistoryHolds(long compactRevision) {
+        this.oldest = compactRevision;
     }
 
-    /** Adds a hold at the compact revision and returns that revision. */
-    long add() {
-        holds.merge(compactRevision, 1, Integer::sum);
-        return compactRevision;
+    /** Sets the action that runs after a hold has ended which delayed a removal. */
+    void whenReleased(Runnable action) {
+        whenReleased = action;
     }
 
-    /** Removes a hold and returns whether it may have delayed a removal. */
-    boolean remove(long revision) {
-        holds.computeIfPresent(revision, (unused, count) -> count == 1 ? null : count - 1);
-        return revision < compactRevision;
+    /** Returns the oldest revision that can be held. */
+    public long oldest() {
+        return oldest;
+    }
+
+    /** Keeps the state of a revision, and all events from it on. Returns false if their removal has begun. */
+    public synchronized boolean tryHold(long revision) {
+        if (revision < oldest) {
+            return false;
+        }
+        holds.merge(revision, 1, Integer::sum);
+        return true;
+    }
+
+    /** Ends one hold. */
+    public void release(long revision) {
+        boolean delayed;
+        synchronized (this) {
+            delayed = holds.computeIfPresent(revision, (unused, count) -> count == 1 ? null : count - 1) == null
+                    && revision == blocking;
+        }
+        if (delayed) {
+            whenReleased.run();
+        }
+    }
+
+    /** Returns the highest revision up to this one that no hold prevents a removal from reaching. */
+    synchronized long reachable(long revision) {
+        long reachable = holds.isEmpty() ? revision : Math.min(revision, holds.firstKey());
+        blocking = reachable < revision ? reachable : Long.MIN_VALUE;
+        return reachable;
+    }
+
+    /** Permits the removal up to the {@linkplain #reachable reachable} revision, and returns that revision. */
+    synchronized long advanceTo(long revision) {
+        oldest = Math.max(oldest, reachable(revision));
+        return oldest;
     }
 }

@@ -1,5 +1,9 @@
 package io.jangada.kv.mvcc;
 
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowCursor;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvException;
 import java.util.function.LongConsumer;
@@ -31,20 +35,17 @@ public record KeyHash(long hash, @Nullable Bytes next) {
         Hasher hasher = new Hasher();
         hasher.add(revision);
         long left = maxBytes;
-        try (Versions versions = Versions.open(
-                view, KeyRange.of(from, NO_END), revision, view.meta().revision())) {
-            while (versions.next()) {
-                Bytes key = versions.key();
-                if (left <= 0) {
-                    return new KeyHash(hasher.value(), key);
-                }
-                byte[] version = versions.version();
-                hasher.add(key.array());
-                hasher.add(version);
-                long size = (long) key.length() + version.length;
-                left -= size;
-                progress.accept(size);
+        RowCursor versions = view.index().versions(KeyRange.of(from, NO_END), Moment.after(revision));
+        for (Row row = versions.next(); row != null; row = versions.next()) {
+            if (left <= 0) {
+                return new KeyHash(hasher.value(), row.key());
             }
+            byte[] version = Version.encode(view.keyValue(row));
+            hasher.add(row.key().array());
+            hasher.add(version);
+            long size = (long) row.key().length() + version.length;
+            left -= size;
+            progress.accept(size);
         }
         return new KeyHash(hasher.value(), null);
     }

@@ -2,6 +2,9 @@ package io.jangada.kv.mvcc;
 
 import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.Keyspace;
+import io.jangada.kv.index.Index;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowCursor;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
@@ -17,16 +20,15 @@ public final class LeaseTable {
     private static final int TTL = 0;
     private static final int RENEWED_AT = 8;
     static final int BYTES = 16;
-    private static final byte[] NOTHING = new byte[0];
 
     private LeaseTable() {}
 
-    static boolean contains(Keyspace keyspace, long id) {
-        return keyspace.get(RecordKeys.lease(id)) != null;
+    static boolean contains(Overlay overlay, long id) {
+        return overlay.get(RecordKeys.lease(id)) != null;
     }
 
-    static @Nullable Lease get(Keyspace keyspace, long id) {
-        byte[] record = keyspace.get(RecordKeys.lease(id));
+    static @Nullable Lease get(Overlay overlay, long id) {
+        byte[] record = overlay.get(RecordKeys.lease(id));
         return record == null ? null : decode(id, record);
     }
 
@@ -45,14 +47,11 @@ public final class LeaseTable {
         return leases;
     }
 
-    /** Runs the action for each key that is attached to this lease, in order. The action may change the keyspace. */
-    public static void forEachKey(Keyspace keyspace, long id, Consumer<Bytes> action) {
-        byte[] from = RecordKeys.leasedKey(id, Bytes.EMPTY);
-        byte[] to = id == -1 ? RecordKeys.leasedKeyEnd() : RecordKeys.leasedKey(id + 1, Bytes.EMPTY);
-        try (Cursor cursor = keyspace.scan(from, to)) {
-            while (cursor.next()) {
-                action.accept(RecordKeys.keyOfLeasedKey(cursor.key()));
-            }
+    /** Runs the action for each key that is attached to this lease, in order. */
+    public static void forEachKey(Index index, long id, Consumer<Bytes> action) {
+        RowCursor versions = index.ofLease(id);
+        for (Row row = versions.next(); row != null; row = versions.next()) {
+            action.accept(row.key());
         }
     }
 
@@ -86,18 +85,5 @@ public final class LeaseTable {
 
     static void remove(Overlay overlay, long id) {
         overlay.delete(RecordKeys.lease(id));
-    }
-
-    /** Attaches a key to another lease; 0 stands for none. */
-    static void move(Overlay overlay, Bytes key, long fromLease, long toLease) {
-        if (fromLease == toLease) {
-            return;
-        }
-        if (fromLease != 0) {
-            overlay.delete(RecordKeys.leasedKey(fromLease, key));
-        }
-        if (toLease != 0) {
-            overlay.put(RecordKeys.leasedKey(toLease, key), NOTHING);
-        }
     }
 }

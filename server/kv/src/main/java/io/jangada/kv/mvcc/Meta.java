@@ -28,27 +28,18 @@ import org.jspecify.annotations.Nullable;
 public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long revision, long compactRevision) {
     static final Meta EMPTY = new Meta(0, 0, false, 1, -1);
 
-    /** The format version of a new store. */
-    static final int FORMAT_VERSION = 1;
-
-    /** The format version of a store since its first lease. */
+    /** The format version of the records in the engine. Stores with earlier ones need a {@link Conversion}. */
+    static final int FORMAT = 5;
+    /** The format version of the stream of a new store. */
+    static final int FIRST_FORMAT = 1;
+    /** The format version of the stream since the first lease. */
     static final int FORMAT_WITH_LEASES = 2;
-
-    /** The format version of a store since its first alarm. */
+    /** The format version of the stream since the first alarm. */
     static final int FORMAT_WITH_ALARMS = 3;
-
-    /**
-     * Added to the format version while the engine has {@linkplain PartialChanges partial changes}. Program versions
-     * that cannot revert them therefore reject the store.
-     */
-    private static final int PARTIAL = 0x100;
-
-    /** Added to the format version if the {@link HistoryLayout} has periods. A stream never has them. */
-    private static final int PERIODS = 0x200;
-
-    private static final int FLAGS = PARTIAL | PERIODS;
-    /** The format version of a store since its first user or role, and the newest that this code reads. */
+    /** The format version of the stream since the first user or role, and the newest that this code reads. */
     static final int FORMAT_WITH_USERS = 4;
+    /** Stores with the formats 1 to 4 add these bits to the version if they have a partial batch or periods. */
+    private static final int FLAGS = 0x300;
 
     private static final byte[] MAGIC = {'J', 'K', 'V', 0};
     static final int BYTES = 32;
@@ -103,25 +94,17 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
         return out;
     }
 
-    static byte[] encodeFormat(int version, HistoryLayout history) {
-        byte[] out = new byte[MAGIC.length + 4];
-        System.arraycopy(MAGIC, 0, out, 0, MAGIC.length);
-        RecordKeys.putInt(out, MAGIC.length, history.hasPeriods() ? version | PERIODS : version);
-        return out;
-    }
-
-    /** Returns the record {@link RecordKeys#FORMAT} of a store with partial changes. */
-    static byte[] encodePartialFormat(int version, HistoryLayout history) {
-        return encodeFormat(version | PARTIAL, history);
-    }
-
-    /** Returns whether the store has partial changes. */
-    static boolean isPartial(byte @Nullable [] format) {
-        return format != null && (RecordKeys.getInt(format, MAGIC.length) & PARTIAL) != 0;
+    /** Adds the records that describe a new store. */
+    void writeFirst(Batch batch, int streamVersion) {
+        byte[] format = Arrays.copyOf(MAGIC, MAGIC.length + Integer.BYTES);
+        RecordKeys.putInt(format, MAGIC.length, FORMAT);
+        batch.put(RecordKeys.FORMAT, format);
+        batch.put(RecordKeys.STREAM_VERSION, new byte[] {(byte) streamVersion});
+        writeTo(batch);
     }
 
     /** Returns the log position and the revisions of this state, without whether the term is exact. */
-    public static Meta of(Keyspace state) {
+    static Meta of(Keyspace state) {
         byte[] meta = state.get(RecordKeys.META);
         return meta == null ? EMPTY : decode(meta);
     }
@@ -129,13 +112,18 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     /** Returns the format version of a store. */
     static int formatOf(Keyspace keyspace) {
         byte[] format = keyspace.get(RecordKeys.FORMAT);
-        return format == null ? FORMAT_VERSION : RecordKeys.getInt(format, MAGIC.length) & ~FLAGS;
+        return format == null ? FORMAT : RecordKeys.getInt(format, MAGIC.length) & ~FLAGS;
     }
 
-    /** Raises the format version of a store if it is lower than this one. */
+    /** Decodes the record {@link RecordKeys#STREAM_VERSION}. */
+    static int streamVersionOf(byte @Nullable [] record) {
+        return record == null ? FIRST_FORMAT : record[0];
+    }
+
+    /** Raises the format version of the store's stream if it is lower than this one. */
     static void requireFormat(Overlay overlay, int version) {
-        if (formatOf(overlay) < version) {
-            overlay.put(RecordKeys.FORMAT, encodeFormat(version, overlay.history()));
+        if (streamVersionOf(overlay.get(RecordKeys.STREAM_VERSION)) < version) {
+            overlay.put(RecordKeys.STREAM_VERSION, new byte[] {(byte) version});
         }
     }
 
@@ -171,7 +159,7 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     /** Returns whether these files contain exactly this state. */
     public boolean matches(Engine.Capture files) throws IOException {
         byte[] meta = files.get(RecordKeys.META);
-        return Arrays.equals(meta, encode()) && !isPartial(files.get(RecordKeys.FORMAT));
+        return Arrays.equals(meta, encode());
     }
 
     /**
@@ -219,9 +207,9 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
             throw otherProgram(engine);
         }
         int version = RecordKeys.getInt(format, MAGIC.length) & ~FLAGS;
-        if (version < FORMAT_VERSION || version > FORMAT_WITH_USERS) {
+        if (version < FIRST_FORMAT || version > FORMAT) {
             throw new EngineException("the key-value store in " + engine.place() + " has format version " + version
-                    + ", but this program reads only versions up to " + FORMAT_WITH_USERS
+                    + ", but this program reads only versions up to " + FORMAT
                     + ". Start the newer program that wrote it");
         }
     }

@@ -1,10 +1,7 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Batch;
-import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.Engine;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -12,19 +9,19 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes data that no permitted read can see: all changes before the compact revision with the versions that they
- * replaced, and the versions that changes at the compact revision replaced.
+ * Removes the versions that no permitted read can see ({@link VersionRemoval}), after the readers of older views have
+ * ended.
  *
  * <p>The removal runs in bounded steps on an executor, concurrently with reads and writes, and does not change any
  * response. It needs no record of its progress, because the data that still exists is the work that remains. So it
  * continues after a restart. Afterwards the disk space is freed ({@link SpaceReclaim}).
  */
 public final class PhysicalCompaction {
-    private static final int EVENTS_PER_STEP = 1_000;
+    private static final long MILLIS_FOR_WATCHES = 20;
     private static final long MINUTES_TO_RETRY = 1;
     private static final long SECONDS_TO_FINISH = 1;
 
@@ -34,7 +31,10 @@ public final class PhysicalCompaction {
     private final SpaceReclaim reclaim;
     private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
     private final List<CompletableFuture<Boolean>> reclaimRequests = new ArrayList<>();
-    private final HistoryHolds holds = new HistoryHolds();
+    private final WatchGrace grace;
+    /** False in a store without threads, where no timer may change results. */
+    private final boolean usesTimer;
+
     private long target;
     private long done;
     private boolean scheduled;
@@ -42,9 +42,16 @@ public final class PhysicalCompaction {
     private boolean stopped;
     private boolean finishPlanned;
     private boolean finishDue;
+    /** True if the removal may be able to advance. */
+    private boolean removalDue;
+
     private @Nullable Throwable failure;
 
-    public PhysicalCompaction(Engine engine, Views views, Executor executor, DiskPressure pressure) {
+    public PhysicalCompaction(
+            Engine engine, Views views, Executor executor, DiskPressure pressure, WatchGrace grace, boolean usesTimer) {
+        this.grace = grace;
+        this.usesTimer = usesTimer;
+        views.holds().whenReleased(() -> removeBefore(0));
         this.engine = engine;
         this.views = views;
         this.executor = executor;
@@ -54,27 +61,13 @@ public final class PhysicalCompaction {
     /** Schedules the removal of all changes before this revision, which is the compact revision of the current view. */
     public void removeBefore(long revision) {
         synchronized (this) {
-            target = holds.removableBefore(revision);
+            target = Math.max(target, revision);
             if (done >= target) {
                 return;
             }
+            removalDue = true;
         }
         schedule();
-    }
-
-    /** Keeps the data that later compactions release, until the returned action runs for the first time. */
-    public synchronized Runnable hold() {
-        long revision = holds.add();
-        AtomicBoolean released = new AtomicBoolean();
-        return () -> {
-            if (!released.getAndSet(true) && release(revision)) {
-                removeBefore(revision);
-            }
-        };
-    }
-
-    private synchronized boolean release(long revision) {
-        return holds.remove(revision);
     }
 
     /**
@@ -108,7 +101,13 @@ public final class PhysicalCompaction {
      * Returns a future that completes when all changes before this revision have been removed. It fails if the removal
      * fails or the store is closed first.
      */
-    public synchronized CompletableFuture<Void> removedBefore(long revision) {
+    public CompletableFuture<Void> removedBefore(long revision) {
+        CompletableFuture<Void> removed = register(revision);
+        removeBefore(0);
+        return removed;
+    }
+
+    private synchronized CompletableFuture<Void> register(long revision) {
         if (done >= revision) {
             return CompletableFuture.completedFuture(null);
         }
@@ -190,86 +189,67 @@ public final class PhysicalCompaction {
 
     /** Removes all changes before the target, or frees disk space. Returns false if no work is left. */
     private boolean removeOnce() {
-        long before;
-        boolean onlyReclaim;
+        long wanted;
+        boolean atOnce;
         finishReclaim();
         synchronized (this) {
-            if (stopped || (done >= target && reclaimRequests.isEmpty() && !finishDue)) {
+            if (stopped || (!removalDue && reclaimRequests.isEmpty() && !finishDue)) {
                 scheduled = false;
                 running = false;
                 notifyAll();
                 return false;
             }
-            before = target;
-            onlyReclaim = done >= target;
+            wanted = removalDue ? target : done;
+            // Without a timer, nothing would end the wait for watches, and so the wait of the caller.
+            atOnce = !usesTimer && !waiting.isEmpty();
+            removalDue = false;
         }
-        if (onlyReclaim) {
+        if (wanted > done) {
+            removeUpTo(wanted, atOnce);
+        } else {
             List<CompletableFuture<Boolean>> requests = takeReclaimRequests();
             boolean reclaimed = requests.isEmpty() || reclaim.everything();
             retryUnless(reclaimed);
             requests.forEach(request -> request.complete(reclaimed));
-            return true;
         }
-        byte[] from = RecordKeys.event(0, 0);
-        byte[] to = RecordKeys.event(before + 1, 0);
-        long removed = 0;
-        int step;
-        do {
-            Batch batch = new Batch();
-            byte[] last = from;
-            step = 0;
-            View view = views.acquire();
-            if (view == null) {
-                throw new IllegalStateException("the compaction must be stopped before the views that it reads");
-            }
-            try (view;
-                    Cursor events = view.scan(from, to)) {
-                while (step < EVENTS_PER_STEP && events.next()) {
-                    last = events.key();
-                    remove(last, KeyChange.decode(events.value()), before, view, batch);
-                    step++;
-                }
-            }
-            if (batch.size() > 0) {
-                engine.write(batch);
-                removed += step;
-            }
-            // Start right after the last event, so that the next step does not iterate over deleted entries.
-            from = Arrays.copyOf(last, last.length + 1);
-        } while (step == EVENTS_PER_STEP && !isStopped());
-        if (step == EVENTS_PER_STEP) {
-            return true;
-        }
-        freeSpace(removed, before);
-        synchronized (this) {
-            done = before;
-        }
-        finish(before, null);
         return true;
     }
 
-    private void remove(byte[] recordKey, KeyChange event, long before, View view, Batch batch) {
-        long revision = RecordKeys.revisionOfEvent(recordKey);
-        byte[] replaced = views.history().recordKey(event.key(), revision, RecordKeys.subOfEvent(recordKey));
-        if (revision < before) {
-            batch.delete(recordKey);
-            if (event.replaced()) {
-                batch.delete(replaced);
-            }
-        } else if (event.replaced()) {
-            byte[] version = view.get(replaced);
-            if (version != null && !Version.isNeeded(replaced, version, before)) {
-                batch.delete(replaced);
-            }
+    private void removeUpTo(long wanted, boolean atOnce) {
+        if (views.holds().reachable(wanted) <= done) {
+            return;
         }
-    }
-
-    private void freeSpace(long removed, long revision) {
-        views.removedBefore(revision);
-        if (removed > 0) {
+        if (grace.delays(wanted) && !atOnce) {
+            if (usesTimer) {
+                LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(MILLIS_FOR_WATCHES));
+                removeBefore(wanted);
+            }
+            return;
+        }
+        long revision = views.holds().advanceTo(wanted);
+        if (revision <= done) {
+            return;
+        }
+        grace.ended();
+        VersionRemoval removal;
+        try (View view = views.acquireOpen()) {
+            removal = new VersionRemoval(engine, view.index().log(), done, revision);
+        }
+        while (!removal.isDone()) {
+            if (isStopped()) {
+                return;
+            }
+            removal.step();
+        }
+        views.removedBefore(revision, removal.indexBytes());
+        if (removal.rows() > 0) {
             views.refresh();
         }
-        retryUnless(reclaim.removed(removed, revision));
+        retryUnless(reclaim.removed(removal.rows(), removal.dataBytes(), revision));
+        synchronized (this) {
+            done = revision;
+        }
+        finish(revision, null);
     }
 
     private void retryUnless(boolean reclaimed) {

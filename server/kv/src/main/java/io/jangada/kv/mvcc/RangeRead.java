@@ -1,6 +1,9 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Keyspace;
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowCursor;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.KvError;
@@ -17,20 +20,24 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one range request with etcd's filters, sort orders and limits. It keeps only the response and one more
- * key-value pair in memory.
+ * Executes one range request with etcd's filters, sort orders and limits. It chooses the versions in the index, and
+ * reads only the values that the response contains or is sorted by.
  */
 public final class RangeRead {
+    private final State state;
     private final RangeRequest request;
-    private final @Nullable Comparator<KeyValue> order;
-    private final boolean withValues;
-    private final LongConsumer sizeListener;
+    private final KeyRange range;
+    private final Moment moment;
 
-    RangeRead(RangeRequest request, LongConsumer sizeListener) {
+    /** A version in a sorted response. It has its value only if the order depends on that. */
+    private record Candidate(Row row, Bytes value) {}
+
+    /** Prepares a read that has passed its check. Without a revision in the request, it reads at {@code now}. */
+    RangeRead(State state, RangeRequest request, Moment now) {
+        this.state = state;
         this.request = request;
-        this.sizeListener = sizeListener;
-        this.order = order(request);
-        this.withValues = !request.keysOnly() || (order != null && request.sortTarget() == SortTarget.VALUE);
+        this.range = KeyRange.of(request.key(), request.rangeEnd());
+        this.moment = request.revision() > 0 ? Moment.after(request.revision()) : now;
     }
 
     /** Returns why a read outside a transaction cannot be executed in this state, or null if it can. */
@@ -56,30 +63,11 @@ public final class RangeRead {
      */
     public static KvResponse.Range read(View view, RangeRequest request, LongConsumer sizeListener) {
         requireReadable(view, request);
-        long revision = view.meta().revision();
-        try (Versions versions = versions(view, revision, request)) {
-            return read(versions, revision, request, sizeListener);
-        }
+        return new RangeRead(view, request, Moment.NOW).read(view.meta().revision(), sizeListener);
     }
 
     static void requireReadable(View view, RangeRequest request) {
         KvException.throwIf(check(request, view.meta()));
-    }
-
-    /**
-     * Executes a read that has passed {@link #check}.
-     *
-     * @param currentRevision the store's revision, which the response contains
-     * @param sizeListener receives the size in bytes of each key-value pair that is added to the response, and the
-     *     negative size if the pair is removed again; an exception that it throws ends the read
-     */
-    static KvResponse.Range read(
-            Versions versions, long currentRevision, RangeRequest request, LongConsumer sizeListener) {
-        RangeRead read = new RangeRead(request, sizeListener);
-        if (request.countOnly()) {
-            return new KvResponse.Range(currentRevision, List.of(), false, count(versions));
-        }
-        return read.order == null ? read.inKeyOrder(versions, currentRevision) : read.sorted(versions, currentRevision);
     }
 
     /** Returns the response to a range before {@link ResponseData} has read it. */
@@ -87,109 +75,116 @@ public final class RangeRead {
         return new KvResponse.Range(currentRevision, List.of(), false, 0);
     }
 
-    /** Opens the versions of all keys in the range. */
-    static Versions versions(Keyspace keyspace, long currentRevision, RangeRequest request) {
-        KeyRange range = KeyRange.of(request.key(), request.rangeEnd());
-        return Versions.open(keyspace, range, request.revision(), currentRevision);
-    }
-
-    private static long count(Versions versions) {
-        long count = 0;
-        while (versions.next()) {
-            count++;
+    /**
+     * Returns the response.
+     *
+     * @param currentRevision the store's revision, which the response contains
+     * @param sizeListener receives the size in bytes of each key-value pair before it is added to the response, and the
+     *     negative size if the pair is removed again; an exception that it throws ends the read
+     */
+    KvResponse.Range read(long currentRevision, LongConsumer sizeListener) {
+        if (request.countOnly()) {
+            return new KvResponse.Range(currentRevision, List.of(), false, count());
         }
-        return count;
+        return request.isInKeyOrder()
+                ? inKeyOrder(currentRevision, sizeListener)
+                : sorted(currentRevision, sizeListener);
     }
 
-    private KvResponse.Range inKeyOrder(Versions versions, long currentRevision) {
-        List<KeyValue> kvs = new ArrayList<>();
-        long limit = request.limit() > 0 ? request.limit() : Long.MAX_VALUE;
-        boolean more = false;
-        long count = 0;
-        while (versions.next()) {
-            count++;
-            if (more) {
-                continue;
-            }
-            if (kvs.size() < limit) {
-                byte[] version = versions.version();
-                if (passes(version)) {
-                    kvs.add(decode(versions.key(), version));
-                }
-            } else {
-                more = passes(versions.version());
-            }
+    long count() {
+        return state.index().count(range, moment);
+    }
+
+    RowCursor open() {
+        return state.index().versions(range, moment);
+    }
+
+    /** Returns the next version that passes the filters, or null. */
+    @Nullable
+    Row next(RowCursor versions) {
+        Row row = versions.next();
+        while (row != null && !passes(row)) {
+            row = versions.next();
         }
-        return new KvResponse.Range(currentRevision, kvs, more, count);
+        return row;
     }
 
-    private KvResponse.Range sorted(Versions versions, long currentRevision) {
-        Comparator<KeyValue> comparator = order == null ? Comparator.comparing(KeyValue::key) : order;
-        long limit = request.limit() > 0 ? request.limit() : Long.MAX_VALUE;
+    /** Returns the maximum number of pairs in the response. */
+    long limit() {
+        return request.limit() > 0 ? request.limit() : Long.MAX_VALUE;
+    }
+
+    KeyValue keyValue(Row row) {
+        return request.keysOnly() ? row.with(Bytes.EMPTY) : state.keyValue(row);
+    }
+
+    int valueBytes(Row row) {
+        return request.keysOnly() ? 0 : row.valueBytes();
+    }
+
+    private long bytes(Row row) {
+        return request.keysOnly() && request.sortTarget() != SortTarget.VALUE
+                ? row.key().length()
+                : row.sizeBytes();
+    }
+
+    private KvResponse.Range inKeyOrder(long currentRevision, LongConsumer sizeListener) {
+        List<Row> rows = new ArrayList<>();
+        RowCursor versions = open();
+        Row row = next(versions);
+        for (; row != null && rows.size() < limit(); row = next(versions)) {
+            sizeListener.accept(bytes(row));
+            rows.add(row);
+        }
+        List<KeyValue> kvs = new ArrayList<>(rows.size());
+        for (Row chosen : rows) {
+            kvs.add(keyValue(chosen));
+        }
+        return new KvResponse.Range(currentRevision, kvs, row != null, range.single() && !rows.isEmpty() ? 1 : count());
+    }
+
+    private KvResponse.Range sorted(long currentRevision, LongConsumer sizeListener) {
+        Comparator<Candidate> order = order();
+        boolean byValue = request.sortTarget() == SortTarget.VALUE;
         // The last pair in sort order is at the head, so that it can be removed first.
-        PriorityQueue<KeyValue> kept = new PriorityQueue<>(comparator.reversed());
+        PriorityQueue<Candidate> kept = new PriorityQueue<>(order.reversed());
         boolean more = false;
-        long count = 0;
-        while (versions.next()) {
-            count++;
-            byte[] version = versions.version();
-            if (!passes(version)) {
-                continue;
-            }
-            kept.add(decode(versions.key(), version));
-            if (kept.size() > limit) {
-                sizeListener.accept(-bytes(kept.remove()));
+        RowCursor versions = open();
+        for (Row row = next(versions); row != null; row = next(versions)) {
+            sizeListener.accept(bytes(row));
+            kept.add(new Candidate(row, byValue ? state.valueOf(row) : Bytes.EMPTY));
+            if (kept.size() > limit()) {
+                sizeListener.accept(-bytes(kept.remove().row()));
                 more = true;
             }
         }
-        List<KeyValue> kvs = new ArrayList<>(kept);
-        kvs.sort(comparator);
-        if (request.keysOnly()) {
-            kvs.replaceAll(RangeRead::withoutValue);
-        }
-        return new KvResponse.Range(currentRevision, kvs, more, count);
+        List<KeyValue> kvs = kept.stream()
+                .sorted(order)
+                .map(one -> byValue && !request.keysOnly() ? one.row().with(one.value()) : keyValue(one.row()))
+                .toList();
+        return new KvResponse.Range(currentRevision, kvs, more, count());
     }
 
-    KeyValue decode(Bytes key, byte[] version) {
-        KeyValue kv = withValues ? Version.decode(key, version) : Version.decodeWithoutValue(key, version);
-        sizeListener.accept(bytes(kv));
-        return kv;
-    }
-
-    static long bytes(KeyValue kv) {
-        return (long) kv.key().length() + kv.value().length();
-    }
-
-    private static KeyValue withoutValue(KeyValue kv) {
-        return new KeyValue(kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), Bytes.EMPTY, kv.lease());
-    }
-
-    boolean passes(byte[] version) {
-        return within(Version.mod(version), request.minModRevision(), request.maxModRevision())
-                && within(Version.create(version), request.minCreateRevision(), request.maxCreateRevision());
+    private boolean passes(Row row) {
+        return within(row.mod(), request.minModRevision(), request.maxModRevision())
+                && within(row.create(), request.minCreateRevision(), request.maxCreateRevision());
     }
 
     private static boolean within(long revision, long min, long max) {
         return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
 
-    /**
-     * Returns the requested order, or null for key order, in which the versions are read anyway. Ties are ordered by
-     * key, so that all nodes return the same response.
-     */
-    private static @Nullable Comparator<KeyValue> order(RangeRequest request) {
-        if (request.isInKeyOrder()) {
-            return null;
-        }
-        boolean descend = request.sortOrder() == SortOrder.DESCEND;
-        Comparator<KeyValue> by =
+    /** Returns the requested order. Ties are ordered by key, so that all nodes return the same response. */
+    private Comparator<Candidate> order() {
+        Comparator<Candidate> byKey = Comparator.comparing(one -> one.row().key());
+        Comparator<Candidate> by =
                 switch (request.sortTarget()) {
-                    case KEY -> Comparator.comparing(KeyValue::key);
-                    case VERSION -> Comparator.comparingLong(KeyValue::version);
-                    case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
-                    case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-                    case VALUE -> Comparator.comparing(KeyValue::value);
+                    case KEY -> byKey;
+                    case VERSION -> Comparator.comparingLong(one -> one.row().version());
+                    case CREATE -> Comparator.comparingLong(one -> one.row().create());
+                    case MOD -> Comparator.comparingLong(one -> one.row().mod());
+                    case VALUE -> Comparator.comparing(Candidate::value);
                 };
-        return (descend ? by.reversed() : by).thenComparing(KeyValue::key);
+        return (request.sortOrder() == SortOrder.DESCEND ? by.reversed() : by).thenComparing(byKey);
     }
 }

@@ -17,7 +17,7 @@ final class RecordCheck {
                     "its key of " + key.length + " bytes does not have the layout of its type");
         }
         switch (key[0]) {
-            case RecordKeys.CURRENT, RecordKeys.HISTORY -> requireLength(value, Version.MIN_BYTES);
+            case RecordKeys.CURRENT, RecordKeys.HISTORY -> requireVersion(value);
             case RecordKeys.EVENT -> requireLength(value, 1);
             case RecordKeys.LEASE -> requireLength(value, LeaseTable.BYTES);
             case RecordKeys.SETTINGS -> AuthRecords.settings(value, Bytes.EMPTY);
@@ -25,6 +25,13 @@ final class RecordCheck {
             case RecordKeys.ROLE -> AuthRecords.role("", value);
             case RecordKeys.TOKEN -> AuthRecords.expiry(value);
             default -> {} // the other types allow any value
+        }
+    }
+
+    private static void requireVersion(byte[] value) {
+        requireLength(value, Version.MIN_BYTES);
+        if (Version.version(value) < 1 || Version.create(value) < 1 || Version.mod(value) < Version.create(value)) {
+            throw new IllegalArgumentException("it has impossible revisions or an impossible version");
         }
     }
 

@@ -4,19 +4,15 @@ import io.jangada.kv.model.Bytes;
 import java.util.Arrays;
 
 /**
- * The keys of the records in the engine (see the table in docs/internals/formats/store.md).
+ * The keys of the records in the engine and in a stream (see the tables in docs/internals/formats/store.md).
  *
  * <ul>
- *   <li>{@code 00} the format; {@code 01} applied index, revision and so on; {@code 02} the applied index for which the
- *       term in {@code 01} is exact; {@code 03} the {@link HistoryLayout};
- *   <li>{@code 10 key} the current version of a key;
- *   <li>{@code 20 escaped-key revision sub} the version that the change {@code (revision, sub)} replaced or deleted;
- *   <li>{@code 21 period 20 escaped-key revision sub} the same in a period of revisions;
- *   <li>{@code 30 revision sub} the change itself: its type and its key;
- *   <li>{@code 40 id} a lease; {@code 41 id key} a key that is attached to it;
- *   <li>{@code 42 type member} an alarm;
- *   <li>{@code 43} the settings of authentication; {@code 44 name} a user; {@code 45 name} a role;
- *   <li>{@code 46} the key for tokens; {@code 47 id} a token whose validity was extended.
+ *   <li>Only in the engine: {@code 00} to {@code 05} describe the store; {@code 50 revision sub} is a row, and
+ *       {@code 51 revision slot} its value.
+ *   <li>Only in a stream: {@code 10 key} is the current version of a key; {@code 20 escaped-key revision sub} the
+ *       version that an event replaced; {@code 30 revision sub} the event; {@code 41 id key} a key of a lease.
+ *   <li>In both: {@code 40 id} is a lease; {@code 42 type member} an alarm; {@code 43} to {@code 47} are the settings
+ *       of authentication, users, roles, the key for tokens, and tokens whose validity was extended.
  * </ul>
  *
  * <p>A user key inside a longer key is escaped so that the order is kept: 00 becomes 00 FF, and 00 01 marks the end.
@@ -25,14 +21,15 @@ final class RecordKeys {
     static final byte[] FORMAT = {0x00};
     static final byte[] META = {0x01};
     static final byte[] EXACT_TERM = {0x02};
-    static final byte[] HISTORY_LAYOUT = {0x03};
+    static final byte[] STREAM_VERSION = {0x04};
+    static final byte[] USES_FILES = {0x05};
 
     static final byte CURRENT = 0x10;
     static final byte HISTORY = 0x20;
     private static final byte PERIOD = 0x21;
     static final byte EVENT = 0x30;
     static final byte LEASE = 0x40;
-    private static final byte LEASED_KEY = 0x41;
+    static final byte LEASED_KEY = 0x41;
     private static final byte ALARM = 0x42;
     static final byte SETTINGS = 0x43;
     static final byte[] AUTH = {SETTINGS};
@@ -40,6 +37,8 @@ final class RecordKeys {
     static final byte ROLE = 0x45;
     static final byte[] TOKEN_KEY = {0x46};
     static final byte TOKEN = 0x47;
+    private static final byte ROW = 0x50;
+    private static final byte VALUE = 0x51;
     private static final int POSITION_BYTES = 12;
     private static final int PERIOD_BYTES = 9;
 
@@ -51,15 +50,6 @@ final class RecordKeys {
         out[0] = CURRENT;
         System.arraycopy(raw, 0, out, 1, raw.length);
         return out;
-    }
-
-    static byte[] currentBegin() {
-        return new byte[] {CURRENT};
-    }
-
-    /** Returns the first key after all current versions. */
-    static byte[] currentEnd() {
-        return new byte[] {CURRENT + 1};
     }
 
     /** Returns whether this record is part of the state of the key-value store, and not about its storage. */
@@ -90,45 +80,10 @@ final class RecordKeys {
         return recordKey[end] == 0 && recordKey[end + 1] == 1;
     }
 
-    /** Returns whether this record is a version of a key, an event, or the connection of a key with its lease. */
-    static boolean isOfKey(byte[] recordKey) {
-        return switch (recordKey[0]) {
-            case CURRENT, HISTORY, PERIOD, EVENT, LEASED_KEY -> true;
-            default -> false;
-        };
-    }
-
-    /** Returns whether replaced versions or events can be between these record keys, both inclusive. */
-    static boolean touchesHistory(byte[] from, byte[] to) {
-        return from[0] <= EVENT && to[0] >= HISTORY;
-    }
-
-    /** Returns whether this record is the current version of a key. */
-    static boolean isCurrent(byte[] recordKey) {
-        return recordKey[0] == CURRENT;
-    }
-
-    static Bytes keyOfCurrent(byte[] recordKey) {
-        return Bytes.wrap(Arrays.copyOfRange(recordKey, 1, recordKey.length));
-    }
-
     static byte[] history(Bytes key, long revision, int sub) {
         byte[] out = historyStart(key, POSITION_BYTES);
         putPosition(out, out.length - POSITION_BYTES, revision, sub);
         return out;
-    }
-
-    /** Returns the lower bound for replaced versions of this key and of all keys after it. */
-    static byte[] historyStart(Bytes key) {
-        return historyStart(key, 0);
-    }
-
-    static byte[] historyBegin() {
-        return new byte[] {HISTORY};
-    }
-
-    static byte[] historyEnd() {
-        return new byte[] {HISTORY + 1};
     }
 
     private static byte[] historyStart(Bytes key, int room) {
@@ -153,16 +108,9 @@ final class RecordKeys {
         return out;
     }
 
-    static byte[] withPeriod(long period, byte[] recordKey) {
-        byte[] out = new byte[PERIOD_BYTES + recordKey.length];
-        out[0] = PERIOD;
-        putLong(out, 1, period);
-        System.arraycopy(recordKey, 0, out, PERIOD_BYTES, recordKey.length);
-        return out;
-    }
-
+    /** Returns the key that a record of a store with the format 1 to 4 has in a stream. */
     static byte[] withoutPeriod(byte[] recordKey) {
-        return Arrays.copyOfRange(recordKey, PERIOD_BYTES, recordKey.length);
+        return recordKey[0] == PERIOD ? Arrays.copyOfRange(recordKey, PERIOD_BYTES, recordKey.length) : recordKey;
     }
 
     static Bytes keyOfHistory(byte[] recordKey) {
@@ -182,26 +130,36 @@ final class RecordKeys {
         return getLong(recordKey, recordKey.length - POSITION_BYTES);
     }
 
-    static int subOfHistory(byte[] recordKey) {
-        return getInt(recordKey, recordKey.length - Integer.BYTES);
+    static byte[] event(long revision, int sub) {
+        return atPosition(EVENT, revision, sub);
     }
 
-    static byte[] event(long revision, int sub) {
+    static byte[] row(long revision, int sub) {
+        return atPosition(ROW, revision, sub);
+    }
+
+    /** Returns the first key after all rows. */
+    static byte[] rowEnd() {
+        return new byte[] {ROW + 1};
+    }
+
+    static byte[] value(long revision, int slot) {
+        return atPosition(VALUE, revision, slot);
+    }
+
+    private static byte[] atPosition(byte type, long revision, int number) {
         byte[] out = new byte[1 + POSITION_BYTES];
-        out[0] = EVENT;
-        putPosition(out, 1, revision, sub);
+        out[0] = type;
+        putPosition(out, 1, revision, number);
         return out;
     }
 
-    static byte[] eventEnd() {
-        return new byte[] {EVENT + 1};
-    }
-
-    static long revisionOfEvent(byte[] recordKey) {
+    /** Returns the revision of an event or a row. */
+    static long revisionOf(byte[] recordKey) {
         return getLong(recordKey, 1);
     }
 
-    static int subOfEvent(byte[] recordKey) {
+    static int subOf(byte[] recordKey) {
         return getInt(recordKey, 9);
     }
 
@@ -222,11 +180,6 @@ final class RecordKeys {
 
     static byte[] leaseEnd() {
         return new byte[] {LEASE + 1};
-    }
-
-    /** Returns the first key after all leases and all keys that are attached to them. */
-    static byte[] leasedKeyEnd() {
-        return new byte[] {LEASED_KEY + 1};
     }
 
     static byte[] alarm(int type, long member) {
@@ -266,7 +219,7 @@ final class RecordKeys {
         return Bytes.wrap(Arrays.copyOfRange(recordKey, 1, recordKey.length));
     }
 
-    /** Returns the first key after all records of a store. */
+    /** Returns the first key after all records of a stream. */
     static byte[] storeEnd() {
         return new byte[] {TOKEN + 1};
     }
@@ -278,10 +231,6 @@ final class RecordKeys {
         putLong(out, 1, id);
         System.arraycopy(raw, 0, out, 9, raw.length);
         return out;
-    }
-
-    static Bytes keyOfLeasedKey(byte[] recordKey) {
-        return Bytes.wrap(Arrays.copyOfRange(recordKey, 9, recordKey.length));
     }
 
     private static void putPosition(byte[] out, int at, long revision, int sub) {

@@ -1,7 +1,8 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Keyspace;
-import io.jangada.kv.model.Bytes;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowLog;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.KvError;
@@ -13,8 +14,6 @@ import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
@@ -25,24 +24,20 @@ import java.util.function.LongConsumer;
  * so the data can be read from any later state that still has the history.
  */
 public final class ResponseData {
-    private final Keyspace keyspace;
-    private final long storeRevision;
+    private final State state;
     private final long oldestRevision;
     private final LongConsumer sizeListener;
-    private final NavigableSet<Bytes> ownKeys = new TreeSet<>();
     /** The number of events of the operations so far. */
     private int sub;
 
     /**
      * Prepares to read from a state at or after the request.
      *
-     * @param storeRevision the revision of that state
      * @param oldestRevision the oldest revision whose history the state has
      * @param sizeListener as in {@link RangeRead#read}; it also receives 0 for each operation of a transaction
      */
-    public ResponseData(Keyspace keyspace, long storeRevision, long oldestRevision, LongConsumer sizeListener) {
-        this.keyspace = keyspace;
-        this.storeRevision = storeRevision;
+    public ResponseData(State state, long oldestRevision, LongConsumer sizeListener) {
+        this.state = state;
         this.oldestRevision = oldestRevision;
         this.sizeListener = sizeListener;
     }
@@ -74,79 +69,46 @@ public final class ResponseData {
             return delete(delete, done);
         }
         if (request instanceof RangeRequest range && outline instanceof KvResponse.Range) {
-            try (Versions versions = versions(range, outline.revision())) {
-                return RangeRead.read(versions, outline.revision(), range, sizeListener);
-            }
+            Moment now = sub == 0 ? Moment.after(outline.revision()) : new Moment(outline.revision(), sub);
+            requireHistory(range.revision() > 0 ? range.revision() : now.revision() - 1);
+            return new RangeRead(state, range, now).read(outline.revision(), sizeListener);
         }
         return outline;
     }
 
     private KvResponse put(PutRequest request, KvResponse.Put outline) {
-        ownKeys.add(request.key());
-        int event = sub++;
-        if (!request.prevKv()) {
-            return outline;
-        }
-        long revision = outline.revision();
-        requireHistory(revision - 1);
-        byte[] replaced = keyspace.get(HistoryLayout.of(keyspace).recordKey(request.key(), revision, event));
-        return replaced == null ? outline : new KvResponse.Put(revision, decode(request.key(), replaced));
+        List<KeyValue> previous = nextEvents(outline.revision(), 1, request.prevKv());
+        return previous.isEmpty() ? outline : new KvResponse.Put(outline.revision(), previous.get(0));
     }
 
     private KvResponse delete(DeleteRangeRequest request, KvResponse.DeleteRange outline) {
-        KeyRange range = KeyRange.of(request.key(), request.rangeEnd());
-        for (Bytes key = ownKeys.ceiling(range.start());
-                key != null && range.contains(key);
-                key = ownKeys.higher(key)) {
-            ownKeys.remove(key);
+        List<KeyValue> previous = nextEvents(outline.revision(), (int) outline.deleted(), request.prevKv());
+        return previous.isEmpty()
+                ? outline
+                : new KvResponse.DeleteRange(outline.revision(), outline.deleted(), previous);
+    }
+
+    /** Moves past the events of one operation. Returns the versions that they have replaced, if these are wanted. */
+    private List<KeyValue> nextEvents(long revision, int count, boolean wanted) {
+        sub += count;
+        if (!wanted || count == 0) {
+            return List.of();
         }
-        int first = sub;
-        sub += (int) outline.deleted();
-        if (!request.prevKv() || first == sub) {
-            return outline;
-        }
-        long revision = outline.revision();
         requireHistory(revision - 1);
+        RowLog log = state.index().log();
+        long first = log.find(new Moment(revision, sub - count));
         List<KeyValue> previous = new ArrayList<>();
-        for (int event = first; event < sub; event++) {
-            Bytes key = range.single() ? range.start() : keyOfEvent(revision, event);
-            previous.add(decode(key, HistoryLayout.replacedBy(keyspace, key, revision, event)));
+        for (long position = first; position < first + count; position++) {
+            Row replaced = log.get(position).replaced();
+            if (replaced != null) {
+                sizeListener.accept(replaced.sizeBytes());
+                previous.add(state.keyValue(replaced));
+            }
         }
-        return new KvResponse.DeleteRange(revision, outline.deleted(), previous);
-    }
-
-    private Bytes keyOfEvent(long revision, int event) {
-        byte[] record = keyspace.get(RecordKeys.event(revision, event));
-        if (record == null) {
-            throw new KvException(KvError.COMPACTED);
-        }
-        return KeyChange.decode(record).key();
-    }
-
-    /** Opens the versions that a range saw when the store had this revision. */
-    private Versions versions(RangeRequest request, long revision) {
-        KeyRange range = KeyRange.of(request.key(), request.rangeEnd());
-        if (request.revision() > 0) {
-            requireHistory(request.revision());
-            return Versions.open(keyspace, range, request.revision(), storeRevision);
-        }
-        Moment moment = sub == 0 ? Moment.after(revision) : new Moment(revision, sub, ownKeys);
-        requireHistory(moment.revision() - 1);
-        if (moment.revision() > storeRevision || range.isEmpty()) {
-            return Versions.current(keyspace, range);
-        }
-        return range.single()
-                ? Versions.single(keyspace, range.start(), moment)
-                : RecentHistory.versions(keyspace, range, moment);
+        return previous;
     }
 
     private void requireHistory(long revision) {
         KvException.throwIf(revision < oldestRevision ? KvError.COMPACTED : null);
-    }
-
-    private KeyValue decode(Bytes key, byte[] version) {
-        KeyValue kv = Version.decode(key, version);
-        sizeListener.accept(RangeRead.bytes(kv));
-        return kv;
     }
 }

@@ -13,13 +13,20 @@ import org.slf4j.LoggerFactory;
  */
 final class SpaceReclaim {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaim.class);
-    /** With this number of removed changes, space is freed even if the disk has enough. */
+    /** With this number of removed rows or bytes, space is freed even if the disk has enough. */
     private static final long ENOUGH_CHANGES = 10_000;
+
+    private static final long ENOUGH_BYTES = 1 << 20;
+    /** The work grows with the store, so it waits until the removed data is at least this fraction of the store. */
+    private static final long LEAST_FRACTION = 8;
+    /** The size of a row and of the address of its value on disk, without key and value. */
+    private static final long ROW_BYTES = 64;
 
     private final Engine engine;
     private final Views views;
     private final DiskPressure pressure;
     private long pendingChanges;
+    private long pendingBytes;
     private boolean failureLogged;
     private boolean keptForReaders;
 
@@ -34,24 +41,22 @@ final class SpaceReclaim {
      *
      * @return whether no work is left; if not, call {@link #everything} later
      */
-    boolean removed(long changes, long lastRevision) {
+    boolean removed(long changes, long bytes, long lastRevision) {
+        pendingBytes += bytes + changes * ROW_BYTES;
         pendingChanges += changes;
         if (pressure.isHigh()) {
             return pendingChanges == 0 || everything();
         }
-        return pendingChanges < ENOUGH_CHANGES
-                || attempt(() -> engine.tryReclaim(RecordKeys.event(0, 0), RecordKeys.event(lastRevision + 1, 0))
-                        && engine.tryReclaim(
-                                RecordKeys.historyBegin(), views.history().endOf(lastRevision)));
+        boolean enough = (pendingChanges >= ENOUGH_CHANGES || pendingBytes >= ENOUGH_BYTES)
+                && pendingBytes >= engine.sizeBytes() / LEAST_FRACTION;
+        return !enough
+                || attempt(() -> engine.tryReclaim(RecordKeys.row(0, 0), RecordKeys.row(lastRevision + 1, 0))
+                        && engine.tryReclaim(RecordKeys.value(0, 0), RecordKeys.value(lastRevision + 1, 0)));
     }
 
     /** Frees the space of all deleted data and returns whether that succeeded. */
     boolean everything() {
-        // One step would also rewrite the data between the deletions of two sections. Snapshots keep the old copy.
-        return attempt(() ->
-                engine.tryReclaim(RecordKeys.historyBegin(), views.history().endOf(Long.MAX_VALUE))
-                        && engine.tryReclaim(RecordKeys.currentBegin(), RecordKeys.currentEnd())
-                        && engine.tryReclaim(RecordKeys.event(0, 0), RecordKeys.eventEnd()));
+        return attempt(engine::tryReclaimAll);
     }
 
     /** Returns whether deleted data was kept for readers. If so, call {@link #finish} later. */
@@ -62,9 +67,8 @@ final class SpaceReclaim {
     /** Frees the space of the data whose readers have ended. */
     void finish() {
         keptForReaders = false;
-        views.refresh();
         try {
-            keptForReaders = !engine.finishReclaim();
+            keptForReaders = !tryFinish();
             if (!keptForReaders) {
                 pressure.reclaimed();
             }
@@ -74,6 +78,17 @@ final class SpaceReclaim {
                     engine.place(),
                     e);
         }
+    }
+
+    /** The engine may move data in one call, and free its old place in the next, if no view is older than the move. */
+    private boolean tryFinish() {
+        for (int call = 0; call < 2; call++) {
+            views.refresh();
+            if (engine.finishReclaim()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private interface Attempt {
@@ -86,7 +101,7 @@ final class SpaceReclaim {
             boolean prepared = engine.prepareReclaim();
             views.refresh();
             done = prepared && attempt.succeeds();
-            keptForReaders = done && !engine.finishReclaim();
+            keptForReaders = done && !tryFinish();
         } catch (EngineException e) {
             LOG.warn(
                     "cannot free the disk space of deleted data in {}; the store tries again later", engine.place(), e);
@@ -94,6 +109,7 @@ final class SpaceReclaim {
         }
         if (done) {
             pendingChanges = 0;
+            pendingBytes = 0;
             failureLogged = false;
             pressure.reclaimed();
         } else if (!failureLogged) {

@@ -1,6 +1,7 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Cursor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.function.LongConsumer;
 
 /**
@@ -8,12 +9,7 @@ import java.util.function.LongConsumer;
  * compacted versions they have already removed. It reads all data, so it is meant for tests and for checks on request.
  */
 public final class StateHash {
-    private final Hasher hasher = new Hasher();
-    private final LongConsumer progress;
-
-    private StateHash(LongConsumer progress) {
-        this.progress = progress;
-    }
+    private StateHash() {}
 
     /**
      * Returns the hash of everything in this view. Keeps one record in memory.
@@ -22,37 +18,19 @@ public final class StateHash {
      *     computation
      */
     public static long of(View view, LongConsumer progress) {
-        StateHash hash = new StateHash(progress);
-        Meta meta = view.meta();
-        hash.hasher.add(meta.revision());
-        hash.hasher.add(meta.compactRevision());
-        long oldest = meta.compactRevision();
-        hash.addAll(view.scan(RecordKeys.currentBegin(), RecordKeys.currentEnd()));
-        try (Cursor history = view.history().scan(view, RecordKeys.historyBegin(), RecordKeys.historyEnd(), oldest)) {
-            while (history.next()) {
-                byte[] key = history.key();
-                byte[] version = history.value();
-                if (Version.isNeeded(key, version, oldest)) {
-                    hash.add(key, version);
-                }
-            }
+        Hasher hasher = new Hasher();
+        hasher.add(view.meta().revision());
+        hasher.add(view.meta().compactRevision());
+        StateRecords records = new StateRecords(view, (key, value) -> {
+            hasher.add(key);
+            hasher.add(value);
+            progress.accept((long) key.length + value.length);
+        });
+        try {
+            records.sendUpTo(RecordKeys.storeEnd());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        hash.addAll(view.scan(RecordKeys.event(Math.max(oldest, 0), 0), RecordKeys.eventEnd()));
-        hash.addAll(view.scan(RecordKeys.leaseBegin(), RecordKeys.storeEnd()));
-        return hash.hasher.value();
-    }
-
-    private void addAll(Cursor records) {
-        try (records) {
-            while (records.next()) {
-                add(records.key(), records.value());
-            }
-        }
-    }
-
-    private void add(byte[] key, byte[] value) {
-        hasher.add(key);
-        hasher.add(value);
-        progress.accept((long) key.length + value.length);
+        return hasher.value();
     }
 }

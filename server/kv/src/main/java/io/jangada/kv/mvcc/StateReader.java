@@ -1,6 +1,5 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.Engine;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -8,25 +7,27 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and checks the stream that {@link StateWriter} writes, and either fills an empty engine with it or only counts
- * the keys. It keeps about one MiB in memory.
+ * the keys. A check needs little memory.
  */
 public final class StateReader {
     private static final int BUFFER_BYTES = 64 << 10;
-    private static final int BATCH_BYTES = 1 << 20;
     /** The maximum length of a key or value. A record that claims more is damaged. */
     private static final int MAX_BYTES = 256 << 20;
 
     private final DataInputStream in;
-    private final Consumer<Batch> target;
+    /** Null for a check. */
+    private final @Nullable Engine target;
+
     private byte[] previous = {};
     private long records;
     private long keys;
 
-    private StateReader(InputStream source, Consumer<Batch> target) {
+    private StateReader(InputStream source, @Nullable Engine target) {
         this.in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         this.target = target;
     }
@@ -42,12 +43,12 @@ public final class StateReader {
      * @throws IOException if the stream fails or is not a valid state; the message says why
      */
     public static void read(InputStream source, long index, long term, Engine engine) throws IOException {
-        new StateReader(source, engine::write).fill(index, term);
+        new StateReader(source, engine).fill(index, term);
     }
 
     /** Checks the state in the stream as {@link #read} does, without storing it. */
     public static Contents check(InputStream source) throws IOException {
-        StateReader reader = new StateReader(source, batch -> {});
+        StateReader reader = new StateReader(source, null);
         Meta meta = reader.fill(Long.MAX_VALUE, 0);
         return new Contents(meta, reader.keys);
     }
@@ -61,11 +62,13 @@ public final class StateReader {
             if (meta.revision() < 1 || meta.compactRevision() < -1 || meta.compactRevision() > meta.revision()) {
                 throw damaged("it has revision " + meta.revision() + " and compact revision " + meta.compactRevision());
             }
-            Batch first = new Batch();
-            first.put(RecordKeys.FORMAT, Meta.encodeFormat(format, HistoryLayout.BY_KEY));
-            meta.applied(index, term).writeTo(first);
-            target.accept(first);
-            records();
+            if (target == null) {
+                records((key, value) -> {});
+            } else {
+                RecordImport imported = new RecordImport(target, meta.applied(index, term));
+                records(imported::add);
+                imported.finish(format);
+            }
             return meta;
         } catch (EOFException e) {
             throw new IOException(
@@ -81,7 +84,7 @@ public final class StateReader {
             throw damaged("it does not start with the marker of such a snapshot");
         }
         int version = in.readInt();
-        if (version < Meta.FORMAT_VERSION || version > Meta.FORMAT_WITH_USERS) {
+        if (version < Meta.FIRST_FORMAT || version > Meta.FORMAT_WITH_USERS) {
             throw new IOException("the snapshot of the key-value store has format version " + version
                     + ", but this program reads only versions up to " + Meta.FORMAT_WITH_USERS
                     + ". Start the newer program that wrote it");
@@ -89,9 +92,7 @@ public final class StateReader {
         return version;
     }
 
-    private void records() throws IOException {
-        Batch batch = new Batch();
-        int bytes = 0;
+    private void records(BiConsumer<byte[], byte[]> receiver) throws IOException {
         while (true) {
             int shared = number();
             int rest = number();
@@ -102,24 +103,17 @@ public final class StateReader {
             byte[] value = bytes(number());
             try {
                 RecordCheck.require(key, value);
+                receiver.accept(key, value);
             } catch (IllegalArgumentException e) {
                 throw new IOException(
                         damaged("record " + records + " is invalid: " + e.getMessage())
                                 .getMessage(),
                         e);
             }
-            batch.put(key, value);
-            bytes += key.length + value.length;
             previous = key;
             records++;
-            keys += RecordKeys.isCurrent(key) ? 1 : 0;
-            if (bytes >= BATCH_BYTES) {
-                target.accept(batch);
-                batch = new Batch();
-                bytes = 0;
-            }
+            keys += key[0] == RecordKeys.CURRENT ? 1 : 0;
         }
-        target.accept(batch);
         long expected = in.readLong();
         if (expected != records) {
             throw damaged("it contains " + records + " records, but should have " + expected);

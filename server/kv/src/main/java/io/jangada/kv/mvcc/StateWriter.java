@@ -1,6 +1,5 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Cursor;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -41,38 +40,14 @@ public final class StateWriter {
     private static void write(View view, OutputStream target, byte[] end) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
         out.write(MAGIC);
-        out.writeInt(Meta.formatOf(view));
+        out.writeInt(Meta.streamVersionOf(view.records().get(RecordKeys.STREAM_VERSION)));
         out.write(view.meta().encode());
         new StateWriter(out).records(view, end);
         out.flush();
     }
 
     private void records(View view, byte[] end) throws IOException {
-        long oldest = view.meta().compactRevision();
-        try (Cursor current = view.scan(RecordKeys.currentBegin(), RecordKeys.currentEnd())) {
-            while (current.next()) {
-                record(current.key(), current.value());
-            }
-        }
-        try (Cursor history = view.history().scan(view, RecordKeys.historyBegin(), RecordKeys.historyEnd(), oldest)) {
-            while (history.next()) {
-                byte[] key = history.key();
-                byte[] version = history.value();
-                if (Version.isNeeded(key, version, oldest)) {
-                    record(key, version);
-                }
-            }
-        }
-        try (Cursor events = view.scan(RecordKeys.event(Math.max(oldest, 0), 0), RecordKeys.eventEnd())) {
-            while (events.next()) {
-                record(events.key(), events.value());
-            }
-        }
-        try (Cursor others = view.scan(RecordKeys.leaseBegin(), end)) {
-            while (others.next()) {
-                record(others.key(), others.value());
-            }
-        }
+        new StateRecords(view, this::record).sendUpTo(end);
         number(0);
         number(0);
         out.writeLong(records);

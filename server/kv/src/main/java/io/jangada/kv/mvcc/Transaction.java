@@ -1,6 +1,6 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Keyspace;
+import io.jangada.kv.index.Moment;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,27 +35,27 @@ public final class Transaction {
     }
 
     /** Chooses the branches on this state. */
-    static Transaction choose(Keyspace keyspace, TxnRequest request) {
-        boolean succeeded = Comparisons.hold(keyspace, request.compare());
+    static Transaction choose(State state, TxnRequest request) {
+        boolean succeeded = Comparisons.hold(state, request.compare());
         List<KvRequest> branch = succeeded ? request.success() : request.failure();
         List<Step> steps = new ArrayList<>(branch.size());
         for (KvRequest step : branch) {
-            steps.add(new Step(step, step instanceof TxnRequest txn ? choose(keyspace, txn) : null));
+            steps.add(new Step(step, step instanceof TxnRequest txn ? choose(state, txn) : null));
         }
         return new Transaction(succeeded, steps);
     }
 
     /** Returns the first error that the chosen branches would cause in this state, in etcd's order, or null. */
     @Nullable
-    KvError check(Keyspace keyspace, Meta meta) {
+    KvError check(State state, Meta meta, LongPredicate leaseExists) {
         for (Step step : steps) {
             KvError error = null;
             if (step.nested() != null) {
-                error = step.nested().check(keyspace, meta);
+                error = step.nested().check(state, meta, leaseExists);
             } else if (step.request() instanceof RangeRequest range) {
                 error = RangeRead.checkInTxn(range, meta);
             } else if (step.request() instanceof PutRequest put) {
-                error = checkPut(keyspace, put);
+                error = checkPut(state, put, leaseExists);
             } else if (!(step.request() instanceof DeleteRangeRequest)) {
                 error = KvError.KEY_NOT_FOUND;
             }
@@ -65,11 +66,27 @@ public final class Transaction {
         return null;
     }
 
-    private static @Nullable KvError checkPut(Keyspace keyspace, PutRequest put) {
-        if ((put.ignoreValue() || put.ignoreLease()) && keyspace.get(RecordKeys.current(put.key())) == null) {
+    private static @Nullable KvError checkPut(State state, PutRequest put, LongPredicate leaseExists) {
+        if (needsExistingKey(put) && state.index().get(put.key(), Moment.NOW) == null) {
             return KvError.KEY_NOT_FOUND;
         }
-        return put.lease() == 0 || LeaseTable.contains(keyspace, put.lease()) ? null : KvError.LEASE_NOT_FOUND;
+        return put.lease() == 0 || leaseExists.test(put.lease()) ? null : KvError.LEASE_NOT_FOUND;
+    }
+
+    private static boolean needsExistingKey(KvRequest request) {
+        return request instanceof PutRequest put && (put.ignoreValue() || put.ignoreLease());
+    }
+
+    /** Returns whether a put keeps a value or a lease. Only such a step can fail after the check. */
+    boolean needsExistingKeys() {
+        for (Step step : steps) {
+            if (step.nested() == null
+                    ? needsExistingKey(step.request())
+                    : step.nested().needsExistingKeys()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -79,10 +96,10 @@ public final class Transaction {
      */
     public static KvResponse.Txn read(View view, TxnRequest request, LongConsumer sizeListener) {
         Transaction transaction = choose(view, request);
-        KvException.throwIf(transaction.check(view, view.meta()));
+        KvException.throwIf(transaction.check(view, view.meta(), lease -> false));
         long revision = view.meta().revision();
         List<KvResponse> outlines = transaction.outlines(range -> RangeRead.outline(revision));
-        return (KvResponse.Txn) new ResponseData(view, revision, 0, sizeListener)
+        return (KvResponse.Txn) new ResponseData(view, 0, sizeListener)
                 .addTo(new KvResponse.Txn(revision, transaction.succeeded, outlines), request);
     }
 

@@ -5,9 +5,8 @@ import io.jangada.kv.model.KeyValue;
 import java.util.Arrays;
 
 /**
- * The stored format of one version of a key: create revision, mod revision, version and lease (8 bytes each,
- * big-endian), then the value. Current and replaced versions have the same format, so a version can be moved to the
- * history unchanged.
+ * One version of a key in a stream: create revision, mod revision, version and lease (8 bytes each, big-endian), then
+ * the value. Stores of the formats 1 to 4 have the same records.
  */
 final class Version {
     private static final int CREATE = 0;
@@ -32,17 +31,6 @@ final class Version {
         return out;
     }
 
-    /**
-     * Returns whether a replaced version is needed after a compaction: for reads at later revisions, or as the value
-     * that a change at the compact revision has put.
-     *
-     * @param recordKey the key of the version in the history
-     */
-    static boolean isNeeded(byte[] recordKey, byte[] record, long compactRevision) {
-        long replacedAt = RecordKeys.revisionOfHistory(recordKey);
-        return replacedAt > compactRevision || (replacedAt == compactRevision && mod(record) == compactRevision);
-    }
-
     static long create(byte[] record) {
         return RecordKeys.getLong(record, CREATE);
     }
@@ -61,13 +49,5 @@ final class Version {
 
     static Bytes value(byte[] record) {
         return Bytes.wrap(Arrays.copyOfRange(record, VALUE, record.length));
-    }
-
-    static KeyValue decode(Bytes key, byte[] record) {
-        return new KeyValue(key, create(record), mod(record), version(record), value(record), lease(record));
-    }
-
-    static KeyValue decodeWithoutValue(Bytes key, byte[] record) {
-        return new KeyValue(key, create(record), mod(record), version(record), Bytes.EMPTY, lease(record));
     }
 }

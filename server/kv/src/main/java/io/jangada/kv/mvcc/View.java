@@ -1,28 +1,55 @@
 package io.jangada.kv.mvcc;
 
-import io.jangada.kv.engine.Cursor;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.engine.Snapshot;
+import io.jangada.kv.index.Index;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.model.Bytes;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
  * An immutable view of the store after some batch, with its log position and revisions. It is reference-counted: close
  * it exactly once for each time it was acquired.
  */
-public final class View implements Snapshot, HistoryLayout.Holder {
-    private final Snapshot snapshot;
+public final class View implements State, AutoCloseable {
+    private final Snapshot records;
     private final Meta meta;
-    private final HistoryLayout history;
-    private final NewestVersions newest;
-    private final Runnable whenFree;
+    private final Index index;
+    private final Owner owner;
     private final AtomicInteger holders = new AtomicInteger(1);
 
-    View(Snapshot snapshot, Meta meta, HistoryLayout history, NewestVersions newest, Runnable whenFree) {
-        this.snapshot = snapshot;
+    /**
+     * What all views of one engine share.
+     *
+     * @param place where the engine is, for error messages
+     * @param whenDamaged receives the failure of a read that has found damage
+     * @param whenFree runs when the last holder of a view has closed it
+     */
+    record Owner(String place, HistoryHolds holds, Consumer<EngineException> whenDamaged, Runnable whenFree) {}
+
+    /** Takes over the snapshot, and holds the history from the compact revision on. */
+    View(Snapshot records, Meta meta, Index index, Owner owner) {
+        this.records = records;
         this.meta = meta;
-        this.history = history;
-        this.newest = newest;
-        this.whenFree = whenFree;
+        this.index = index;
+        this.owner = owner;
+        if (!owner.holds().tryHold(meta.compactRevision())) {
+            throw new IllegalStateException("the history of revision " + meta.compactRevision() + " is removed");
+        }
+    }
+
+    /** Takes over a snapshot of the engine of a store, and reads all its rows. */
+    public static View load(Snapshot records) {
+        try {
+            Meta meta = Meta.of(records);
+            Owner none = new Owner("a snapshot", new HistoryHolds(meta.compactRevision()), damage -> {}, () -> {});
+            return new View(records, meta, RowRecords.load(records, meta.revision()), none);
+        } catch (Throwable e) {
+            records.close();
+            throw e;
+        }
     }
 
     public Meta meta() {
@@ -30,19 +57,40 @@ public final class View implements Snapshot, HistoryLayout.Holder {
     }
 
     @Override
-    public HistoryLayout history() {
-        return history;
+    public Index index() {
+        return index;
+    }
+
+    public HistoryHolds holds() {
+        return owner.holds();
+    }
+
+    /** Returns the records of the engine, for leases, alarms and users. */
+    public Keyspace records() {
+        return records;
     }
 
     @Override
-    public byte @Nullable [] get(byte[] key) {
-        byte[] cached = newest.get(key, meta.revision());
-        return cached != null ? cached : snapshot.get(key);
-    }
-
-    @Override
-    public Cursor scan(byte[] from, byte[] to) {
-        return snapshot.scan(from, to);
+    public Bytes valueOf(Row row) {
+        if (row.valueBytes() == 0) {
+            return Bytes.EMPTY;
+        }
+        try {
+            byte[] value = records.get(RecordKeys.value(row.mod(), row.slot()));
+            if (value == null || value.length != row.valueBytes()) {
+                throw EngineException.ofDamage(
+                        "the key-value store in " + owner.place() + " is damaged: it lacks a value of revision "
+                                + row.mod(),
+                        "",
+                        null);
+            }
+            return Bytes.wrap(value);
+        } catch (EngineException e) {
+            if (e.damage() != null) {
+                owner.whenDamaged().accept(e);
+            }
+            throw e;
+        }
     }
 
     /** Adds a holder. Returns false if the view has already been released. */
@@ -65,8 +113,9 @@ public final class View implements Snapshot, HistoryLayout.Holder {
             throw new IllegalStateException("a view of the key-value store was closed twice");
         }
         if (left == 0) {
-            snapshot.close();
-            whenFree.run();
+            records.close();
+            owner.holds().release(meta.compactRevision());
+            owner.whenFree().run();
         }
     }
 }

@@ -3,7 +3,11 @@ package io.jangada.kv.mvcc;
 import io.jangada.core.model.LogPosition;
 import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.Engine;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Snapshot;
+import io.jangada.kv.index.Index;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,39 +15,51 @@ import org.jspecify.annotations.Nullable;
  * and revision of the same moment. Each batch replaces it. Thread-safe.
  */
 public final class Views {
+    /** The events that a batch removes from the index after a compaction, in addition to twice its own. */
+    private static final int REMOVED_PER_BATCH = 2_048;
+
     private final Engine engine;
-    private final NewestVersions newest;
-    private volatile HistoryLayout history;
-    private volatile long oldestRevision;
+    private final View.Owner owner;
+
     /** Guards {@code open}, and changes of {@code current} together with the write that they belong to. */
     private final Object lock = new Object();
 
     private volatile @Nullable View current;
-    /** True while the engine has changes that readers must not see. */
-    private boolean partial;
+    /** The events before this revision are removed from the engine. */
+    private volatile long removedBefore;
 
+    private final AtomicLong freedBytes = new AtomicLong();
     private int open;
     private @Nullable Runnable whenFree;
 
-    /** Checks the format of the engine and reads its log position. An empty engine gets its first records. */
-    public Views(Engine engine) {
+    /** Reads the index of a store with the current format. An empty engine gets its first records. */
+    public Views(Engine engine, Consumer<EngineException> whenDamaged) {
         this.engine = engine;
         Meta meta = Meta.load(engine);
-        this.newest = new NewestVersions(engine);
+        Index index;
         try (Snapshot state = engine.snapshot()) {
-            this.history = HistoryLayout.of(state);
+            index = RowRecords.load(state, meta.revision());
         }
-        PartialChanges.revert(engine, this, meta);
+        RowRecords.deleteAfter(engine, meta.revision());
         if (meta.isEmpty()) {
             Batch first = new Batch();
-            first.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.FORMAT_VERSION, history));
-            first.put(RecordKeys.META, meta.encode());
+            meta.writeFirst(first, Meta.FIRST_FORMAT);
             engine.write(first);
         }
+        this.owner =
+                new View.Owner(engine.place(), new HistoryHolds(meta.compactRevision()), whenDamaged, this::closedOne);
         synchronized (lock) {
-            partial = false;
-            current = newView(meta);
+            current = newView(meta, index);
         }
+    }
+
+    HistoryHolds holds() {
+        return owner.holds();
+    }
+
+    /** Returns the memory of the versions in a view's index that no compaction has removed. */
+    public long indexBytes(View view) {
+        return Math.max(0, view.index().addedBytes() - freedBytes.get());
     }
 
     /** Returns the current view, which the caller must close soon; null if no more readers are accepted. */
@@ -60,7 +76,15 @@ public final class Views {
      * Writes the commands and makes them visible to readers. The entry is the last applied one; term 0 means unknown.
      */
     public void commit(ApplyBatch commands, long appliedIndex, long appliedTerm) {
-        write(commands.finish(appliedIndex, appliedTerm), commands.meta());
+        try (View before = acquireOpen()) {
+            synchronized (lock) {
+                Index index = commands.writeTo(engine, appliedIndex, appliedTerm);
+                long added = index.log().end() - before.index().log().end();
+                // Only the applying thread changes the index, so a compaction leaves this step to it.
+                index.removeBefore(removedBefore, REMOVED_PER_BATCH + 2 * added);
+                replace(commands.meta(), index);
+            }
+        }
     }
 
     /** Writes only the last applied entry. */
@@ -69,38 +93,34 @@ public final class Views {
             Meta meta = view.meta().applied(applied.index(), applied.term());
             Batch batch = new Batch();
             meta.writeTo(batch);
-            write(batch, meta);
-        }
-    }
-
-    public boolean hasPeriods() {
-        return history.hasPeriods();
-    }
-
-    /** Starts a period of the history, unless the last one is too short. Call this between two batches. */
-    public void startPeriod(long leastLength) {
-        try (View view = acquireOpen()) {
-            long start = view.meta().revision() + 1;
-            if (history.canStartAt(start, leastLength)) {
-                history = history.withPeriod(start, oldestRevision);
-                Batch batch = new Batch();
-                batch.put(RecordKeys.FORMAT, Meta.encodeFormat(Meta.formatOf(view), history));
-                batch.put(RecordKeys.HISTORY_LAYOUT, history.encode());
-                write(batch, view.meta());
+            synchronized (lock) {
+                engine.write(batch);
+                replace(meta, view.index());
             }
         }
     }
 
-    /** Records that all changes before this revision were removed from the engine. */
-    void removedBefore(long revision) {
-        oldestRevision = revision;
+    /** Returns whether {@link #markUseOfFiles} was called for this store. */
+    public boolean usesFiles() {
+        try (Snapshot state = engine.snapshot()) {
+            return state.get(RecordKeys.USES_FILES) != null;
+        }
     }
 
-    HistoryLayout history() {
-        return history;
+    /** Records that the snapshots of this store consist of files. */
+    public void markUseOfFiles() {
+        Batch batch = new Batch();
+        batch.put(RecordKeys.USES_FILES, new byte[0]);
+        engine.write(batch);
     }
 
-    private View acquireOpen() {
+    /** Records that all changes before this revision were removed from the engine. Only for the compaction's thread. */
+    void removedBefore(long revision, long indexBytes) {
+        removedBefore = revision;
+        freedBytes.addAndGet(indexBytes);
+    }
+
+    View acquireOpen() {
         View view = acquire();
         if (view == null) {
             throw new IllegalStateException("the key-value store in " + engine.place() + " is closed");
@@ -108,53 +128,30 @@ public final class Views {
         return view;
     }
 
-    /** Returns the size of changes from which on they are written before their batch is complete. */
-    long maxBatchBytes() {
-        return engine.maxBatchBytes();
-    }
-
-    /** Writes a part of a batch, which readers do not see yet, and returns the state after it. */
-    Snapshot writePart(Batch part) {
-        synchronized (lock) {
-            partial = true;
-            engine.write(part);
-            newest.update(part);
-            return engine.snapshot();
-        }
-    }
-
-    private void write(Batch batch, Meta meta) {
-        synchronized (lock) {
-            engine.write(batch);
-            newest.update(batch);
-            partial = false;
-            replace(meta);
-        }
-    }
-
     /**
      * Replaces the view by one of the same state, so that the space of data that was removed meanwhile can be freed.
-     * Has no effect while a part of a batch is in the engine.
      */
     void refresh() {
-        synchronized (lock) {
-            View view = current;
-            if (view != null && !partial) {
-                replace(view.meta());
+        try (View guard = acquire()) {
+            synchronized (lock) {
+                View view = current;
+                if (guard != null && view != null) {
+                    replace(view.meta(), view.index());
+                }
             }
         }
     }
 
-    private void replace(Meta meta) {
+    private void replace(Meta meta, Index index) {
         View old = current;
-        current = newView(meta);
+        current = newView(meta, index);
         if (old != null) {
             old.close();
         }
     }
 
-    private View newView(Meta meta) {
-        View view = new View(engine.snapshot(), meta, history, newest, this::closedOne);
+    private View newView(Meta meta, Index index) {
+        View view = new View(engine.snapshot(), meta, index, owner);
         open++;
         return view;
     }
@@ -178,7 +175,6 @@ public final class Views {
      * Accepts no more readers and runs the action when the last reader ends: at once, or on the thread of that reader.
      */
     public void retire(Runnable action) {
-        newest.close();
         View last;
         synchronized (lock) {
             last = current;
@@ -192,7 +188,6 @@ public final class Views {
 
     /** Accepts no more readers and waits until the last one ends. */
     public void close() {
-        newest.close();
         boolean interrupted = false;
         synchronized (lock) {
             View last = current;

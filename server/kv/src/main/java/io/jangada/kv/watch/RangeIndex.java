@@ -1,7 +1,7 @@
 package io.jangada.kv.watch;
 
+import io.jangada.kv.index.KeyRange;
 import io.jangada.kv.model.Bytes;
-import io.jangada.kv.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -128,19 +128,6 @@ final class RangeIndex {
         return first.priority > second.priority
                 ? first.withChildren(first.left, join(first.right, second))
                 : second.withChildren(join(first, second.left), second.right);
-    }
-
-    boolean isEmpty() {
-        return keys.isEmpty() && root == null;
-    }
-
-    boolean contains(Bytes key) {
-        Node node = root;
-        while (node != null && !node.range.contains(key)) {
-            // If a range on the left ends after the key but starts after it too, so do all ranges on the right.
-            node = endsAfter(node.left, key) ? node.left : node.right;
-        }
-        return node != null || keys.containsKey(key);
     }
 
     /** Returns the subscribers of this key and of all ranges that contain it. */

@@ -1,22 +1,28 @@
 package io.jangada.kv.watch;
 
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Row;
 import io.jangada.kv.model.WatchEvent;
-import io.jangada.kv.mvcc.KeyRange;
+import io.jangada.kv.mvcc.State;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** All watches of one range, which share its recent changes. Guarded by the lock of {@link Watches}. */
+/** All watches of one range. Its set of watches is guarded by the lock of {@link Watches}. */
 final class Subscribers {
-    /** The size of new changes after which slow watches are looked for. */
-    private static final long CHECK_BYTES = 1 << 20;
+    private static final long EVENT_BYTES = 200;
 
     private final Key key;
-    private final History history = new History();
     private final Set<Watch> watches = new LinkedHashSet<>();
-    private List<WatchEvent> pending = new ArrayList<>(1);
-    private long checkedAt;
+    /** The last events that a watch has read, which the others probably need too. It does not keep their values. */
+    private volatile WeakReference<Run> recent = new WeakReference<>(null);
+
+    /** Consecutive events of the range, with their values. */
+    record Run(List<Row> rows, WatchBatch batch) {}
 
     /**
      * The range, and whether events contain the versions that they replaced. The order keeps a hash map fast if clients
@@ -43,47 +49,33 @@ final class Subscribers {
         return key.range();
     }
 
-    History history() {
-        return history;
-    }
-
     Set<Watch> watches() {
         return watches;
     }
 
-    /** Adds a change of the current revision. */
-    void collect(WatchEvent event) {
-        boolean strip = !key.previous() && event.prevKv() != null;
-        pending.add(strip ? new WatchEvent(event.deletion(), event.kv(), null) : event);
+    /** Returns the last run if it is the beginning of these events, and otherwise null. Thread-safe. */
+    @Nullable
+    Run startOf(List<Row> rows) {
+        Run run = recent.get();
+        return run != null && run.rows().get(0) == rows.get(0) && run.rows().size() <= rows.size() ? run : null;
     }
 
-    /** Adds the collected changes to the history. */
-    void endRevision(long revision) {
-        history.add(revision, pending);
-        discardRevision();
-    }
-
-    /** Discards the collected changes. */
-    void discardRevision() {
-        pending = new ArrayList<>(1);
-    }
-
-    /** Lets watches that lag far behind continue in the store, up to the last revision in the memory. */
-    void limitMemory(long lastRevision, long maxDistance) {
-        History.Element last = history.last();
-        if (last.position - checkedAt >= CHECK_BYTES) {
-            checkedAt = last.position;
-            for (Watch watch : watches) {
-                if (watch.distanceTo(last) > maxDistance) {
-                    watch.leaveMemory(last, lastRevision);
-                }
-            }
+    /** Reads the values of events, and offers the result to the other watches. Thread-safe. */
+    Run read(State state, List<Row> rows) {
+        List<WatchEvent> events = new ArrayList<>(rows.size());
+        for (Row row : rows) {
+            Row replaced = key.previous() ? row.replaced() : null;
+            events.add(new WatchEvent(
+                    row.isDeletion(), state.keyValue(row), replaced == null ? null : state.keyValue(replaced)));
         }
+        Run run = new Run(rows, new WatchBatch(Collections.unmodifiableList(events), 0));
+        recent = new WeakReference<>(run);
+        return run;
     }
 
-    /** Lets all watches continue in the store, up to this revision. */
-    void leaveMemory(long lastRevision) {
-        History.Element last = history.last();
-        watches.forEach(watch -> watch.leaveMemory(last, lastRevision));
+    /** Returns what {@link WatchEvent#sizeBytes} will return for an event, without reading a value. */
+    long sizeOf(Row row) {
+        Row replaced = key.previous() ? row.replaced() : null;
+        return EVENT_BYTES + row.sizeBytes() + (replaced == null ? 0 : replaced.valueBytes());
     }
 }

@@ -1,48 +1,58 @@
 package io.jangada.kv.watch;
 
-import io.jangada.kv.engine.Snapshot;
+import io.jangada.kv.index.EventSearch;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowLog;
 import io.jangada.kv.model.WatchEvent;
-import io.jangada.kv.mvcc.EventReader;
-import io.jangada.kv.mvcc.Meta;
+import io.jangada.kv.mvcc.HistoryHolds;
+import io.jangada.kv.mvcc.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A position in the changes of one range. It delivers each change once, in order, starting at any revision that is not
  * compacted.
  *
- * <p>Recent changes come from memory, earlier ones from the store. A watch that lags far behind leaves the memory and
- * continues in the store, so a slow receiver costs bounded memory.
+ * <p>A watch holds no changes: each poll finds them in the index and reads their values. So a slow receiver costs no
+ * memory. A watch ends as compacted if the store has removed a change that it needs, or a replaced version that it has
+ * asked for.
  *
- * <p>One thread at a time may call {@link #poll}.
+ * <p>One thread at a time may poll.
  */
 public final class Watch implements AutoCloseable {
-    /**
-     * The number of revisions that are read from one state of the store, whether they change the range or not. The disk
-     * keeps the data of a state until it is closed.
-     */
-    private static final int MAX_REVISIONS_READ = 10_000;
+    /** The number of events that one search returns at most. */
+    private static final int MAX_EVENTS = 2_048;
+    /** The values of a watch that lags by more events of the store may have to come from the disk. */
+    private static final int RECENT_EVENTS = 2_048;
 
     private final Watches watches;
     private final Subscribers subscribers;
     private final Runnable listener;
+    /** The compact revision when this watch was opened. It does not use earlier history, even if that still exists. */
+    private final long oldestAtStart;
 
-    /** The next revision to deliver. Revisions from here to that of the next element may not change the range. */
-    private long next;
-    /** The last revision that must be read from the store; the changes after it follow {@code delivered}. */
-    private long storedUntil;
+    private final long startRevision;
 
-    private History.Element delivered;
+    /** The point before the next event to deliver. */
+    private Moment next;
+
     private boolean waiting;
+    private boolean reading;
     private boolean closed;
 
-    Watch(Watches watches, Subscribers subscribers, Runnable listener, long next, long storedUntil) {
+    /** The next events of this watch in one view. If they are removed, {@code compactRevision} is not 0. */
+    private record Pending(List<Row> rows, long compactRevision) {}
+
+    Watch(Watches watches, Subscribers subscribers, Runnable listener, long next, long oldestAtStart) {
         this.watches = watches;
         this.subscribers = subscribers;
         this.listener = listener;
-        this.next = next;
-        this.storedUntil = storedUntil;
-        this.delivered = subscribers.history().last();
+        this.startRevision = next;
+        this.next = new Moment(next, 0);
+        this.oldestAtStart = oldestAtStart;
     }
 
     Subscribers subscribers() {
@@ -57,117 +67,243 @@ public final class Watch implements AutoCloseable {
      * @throws IllegalStateException if the store is closed or has failed
      */
     public WatchBatch poll(long maxBytes) {
-        while (true) {
-            long from;
-            long until;
-            synchronized (this) {
-                if (closed) {
-                    return WatchBatch.EMPTY;
-                }
-                from = next;
-                until = storedUntil;
-                if (from > until && !watches.hasFailed()) {
-                    return pollMemory(maxBytes);
-                }
-            }
-            WatchBatch batch = pollStore(from, until, maxBytes);
-            if (!batch.events().isEmpty() || batch.compactRevision() != 0) {
-                return batch;
-            }
+        WatchBatch first = pollPart(Math.max(1, maxBytes));
+        if (!isInsideRevision()) {
+            return first;
         }
-    }
-
-    private WatchBatch pollMemory(long maxBytes) {
-        History.Element following = delivered.next();
-        while (following != null && following.revision < next) {
-            delivered = following;
-            following = following.next();
-        }
-        waiting = following == null;
-        if (following == null) {
-            return WatchBatch.EMPTY;
-        }
-        History.Run run = subscribers.history().from(following, maxBytes);
-        delivered = run.last();
-        next = delivered.revision + 1;
-        return run.batch();
-    }
-
-    /** Reads some changes of these revisions and moves the position after them. */
-    private WatchBatch pollStore(long from, long until, long maxBytes) {
-        List<WatchEvent> events = new ArrayList<>();
-        long position = until + 1;
-        try (Snapshot state = watches.state()) {
-            long compactRevision = Meta.of(state).compactRevision();
-            if (from < compactRevision) {
-                close();
-                return new WatchBatch(List.of(), compactRevision);
+        List<WatchEvent> events = new ArrayList<>(first.events());
+        while (isInsideRevision()) {
+            WatchBatch rest = pollPart(Long.MAX_VALUE);
+            if (rest.events().isEmpty()) {
+                return rest;
             }
-            try (EventReader reader = new EventReader(
-                    state,
-                    from,
-                    subscribers.range()::contains,
-                    subscribers.key().previous())) {
-                long bytes = 0;
-                int revisions = 0;
-                for (long revision = reader.nextRevision();
-                        revision != 0 && revision <= until;
-                        revision = reader.nextRevision()) {
-                    if (bytes >= maxBytes || revisions == MAX_REVISIONS_READ) {
-                        position = revision;
-                        break;
-                    }
-                    for (WatchEvent event : reader.read()) {
-                        events.add(event);
-                        bytes += event.sizeBytes();
-                    }
-                    revisions++;
-                }
-            }
-        }
-        synchronized (this) {
-            next = position;
+            events.addAll(rest.events());
         }
         return new WatchBatch(events, 0);
     }
 
-    /** Returns the first revision that was not delivered yet. */
-    public synchronized long nextRevision() {
-        return next;
+    /**
+     * Returns the next changes like {@link #poll}, but in bounded memory: a large revision comes in several parts (see
+     * {@link #isInsideRevision}). The result after a first part contains no later revision.
+     *
+     * @param maxBytes the size from which on no further event is added. With 0, the result has no events, and the
+     *     listener is called at once if there are some
+     */
+    public WatchBatch pollPart(long maxBytes) {
+        WatchBatch batch = null;
+        while (batch == null) {
+            long wakeUps = watches.wakeUps();
+            try (View view = isClosed() ? null : watches.state()) {
+                batch = view == null
+                        ? WatchBatch.EMPTY
+                        : withHistory(view, oldest -> poll(view, oldest, maxBytes, wakeUps));
+            } catch (RuntimeException e) {
+                // The position has moved past the events that could not be read.
+                close();
+                throw e;
+            }
+        }
+        if (batch.compactRevision() != 0) {
+            close();
+        }
+        return batch;
     }
 
-    /** Returns whether the next call of {@link #poll} reads from the disk. */
-    public synchronized boolean readsStore() {
-        return next <= storedUntil;
+    /** Runs an action while the history of this watch stays. It gets the oldest revision that it may read. */
+    private <T extends @Nullable Object> T withHistory(View view, LongFunction<T> action) {
+        long wanted = Math.max(oldestAtStart, nextRevision() - 1);
+        if (wanted >= view.meta().compactRevision()) {
+            return action.apply(Math.max(oldestAtStart, view.meta().compactRevision()));
+        }
+        HistoryHolds holds = view.holds();
+        while (!holds.tryHold(wanted)) {
+            wanted = holds.oldest();
+        }
+        try {
+            return action.apply(wanted);
+        } finally {
+            holds.release(wanted);
+        }
+    }
+
+    /** Returns null if the view is too old to wait for the next change. */
+    private @Nullable WatchBatch poll(View view, long oldest, long maxBytes, long wakeUps) {
+        List<Row> rows;
+        Subscribers.Run shared;
+        synchronized (this) {
+            Pending pending = pending(view, oldest, MAX_EVENTS);
+            rows = pending.rows();
+            waiting = rows.isEmpty();
+            if (pending.compactRevision() != 0) {
+                return new WatchBatch(List.of(), pending.compactRevision());
+            } else if (rows.isEmpty()) {
+                return wakeUps == watches.wakeUps() ? WatchBatch.EMPTY : null;
+            }
+            rows = rows.subList(0, countFor(rows, maxBytes));
+            shared = rows.isEmpty() ? null : subscribers.startOf(rows);
+            rows = shared == null ? rows : shared.rows();
+            if (!rows.isEmpty()) {
+                next = pointAfter(view, rows.get(rows.size() - 1));
+                reading = true;
+            }
+        }
+        if (rows.isEmpty()) {
+            listener.run();
+            return WatchBatch.EMPTY;
+        }
+        WatchBatch batch = (shared == null ? subscribers.read(view, rows) : shared).batch();
+        synchronized (this) {
+            reading = false;
+        }
+        return batch;
+    }
+
+    private Pending pending(View view, long oldest, int limit) {
+        if (next.revision() < oldest) {
+            return new Pending(List.of(), Math.max(oldest, view.meta().compactRevision()));
+        }
+        List<Row> rows = EventSearch.next(view.index(), subscribers.range(), next, limit);
+        // A compaction keeps the events of its revision, but not the versions that they have replaced.
+        for (int i = 0;
+                subscribers.key().previous() && i < rows.size() && rows.get(i).mod() == oldest;
+                i++) {
+            if (rows.get(i).replaces()) {
+                return new Pending(List.of(), Math.max(oldest + 1, view.meta().compactRevision()));
+            }
+        }
+        return new Pending(rows, 0);
+    }
+
+    /** Returns how many of these events belong into one batch. It ends after a complete revision if it can. */
+    private int countFor(List<Row> rows, long maxBytes) {
+        int count = 0;
+        int complete = 0;
+        for (long bytes = 0; count < rows.size() && bytes < maxBytes; ) {
+            bytes += subscribers.sizeOf(rows.get(count++));
+            if (count < rows.size()
+                    && rows.get(count).mod() != rows.get(count - 1).mod()) {
+                complete = count;
+                if (next.sub() != 0) {
+                    break;
+                }
+            }
+        }
+        return complete > 0 && (count < rows.size() || count == MAX_EVENTS) ? complete : count;
+    }
+
+    /** Returns the start of the next revision, or the next event of the range if it has the same revision. */
+    private Moment pointAfter(View view, Row last) {
+        return restOfRevision(view, last, 1).isEmpty()
+                ? Moment.after(last.mod())
+                : new Moment(last.mod(), last.sub() + 1);
+    }
+
+    /** Returns some of the next events of the range that have the same revision as this one. */
+    private List<Row> restOfRevision(View view, Row last, int limit) {
+        Moment after = new Moment(last.mod(), last.sub() + 1);
+        RowLog log = view.index().log();
+        long position = log.find(after);
+        if (position == log.end() || log.get(position).mod() != last.mod()) {
+            return List.of();
+        }
+        return EventSearch.next(view.index(), subscribers.range(), after, limit).stream()
+                .takeWhile(row -> row.mod() == last.mod())
+                .toList();
+    }
+
+    /**
+     * Returns the memory of the events that the next poll would return, by {@link WatchEvent#sizeBytes}. It reads no
+     * value. A later poll with the result as its limit returns no more than these events.
+     *
+     * @param wholeRevisions true for {@link #poll}, false for {@link #pollPart}
+     */
+    public long pendingBytes(long maxBytes, boolean wholeRevisions) {
+        try (View view = watches.state()) {
+            return withHistory(view, oldest -> pendingBytes(view, oldest, maxBytes, wholeRevisions));
+        }
+    }
+
+    private long pendingBytes(View view, long oldest, long maxBytes, boolean wholeRevisions) {
+        List<Row> rows;
+        synchronized (this) {
+            rows = pending(view, oldest, MAX_EVENTS).rows();
+            rows = rows.subList(0, countFor(rows, maxBytes));
+        }
+        long bytes = 0;
+        while (!rows.isEmpty()) {
+            for (Row row : rows) {
+                bytes += subscribers.sizeOf(row);
+            }
+            rows = wholeRevisions ? restOfRevision(view, rows.get(rows.size() - 1), MAX_EVENTS) : List.of();
+        }
+        return bytes;
+    }
+
+    /** Returns whether the last result of {@link #pollPart} has ended before the last event of its revision. */
+    public synchronized boolean isInsideRevision() {
+        return next.sub() != 0 && !closed;
+    }
+
+    /** Returns the revision at which this watch has started. */
+    public long startRevision() {
+        return startRevision;
+    }
+
+    /** Returns the first revision that was not delivered yet. It moves past revisions without changes of the range. */
+    public synchronized long nextRevision() {
+        return next.revision();
+    }
+
+    /** Returns whether this watch lags so far that the next poll may have to wait for the disk. */
+    public boolean readsStore() {
+        try (View view = watches.state()) {
+            RowLog log = view.index().log();
+            long recent = log.end() - RECENT_EVENTS;
+            return recent > log.start()
+                    && skipToNextEvent(view) <= log.get(recent).mod();
+        }
     }
 
     /**
      * Returns a revision up to which this watch has delivered all changes; 0 if it has not delivered all that the store
      * has. The changes until the start of a watch count as delivered.
      */
-    public synchronized long completeUntil() {
-        // The order matters: a change is added to the memory before the revision is published.
-        long revision = watches.publishedRevision();
-        return !closed && next > storedUntil && delivered.next() == null ? revision : 0;
-    }
-
-    /** Returns the size of the changes in memory that this watch has not delivered. */
-    synchronized long distanceTo(History.Element last) {
-        return last.position - delivered.position;
-    }
-
-    /** Continues in the store up to this revision, and then in memory after the last element. */
-    synchronized void leaveMemory(History.Element last, long revision) {
-        if (next > storedUntil) {
-            // Skip the revisions without changes of the range, because they may be compacted.
-            History.Element following = delivered.next();
-            next = Math.max(next, following == null ? watches.publishedRevision() + 1 : following.revision);
+    public long completeUntil() {
+        try (View view = watches.stateIfOpen()) {
+            return view != null && skipToNextEvent(view) == Long.MAX_VALUE && isIdleAfter(view)
+                    ? view.meta().revision()
+                    : 0;
         }
-        delivered = last;
-        storedUntil = revision;
     }
 
-    /** Calls the listener if the last call of {@link #poll} found nothing. */
+    private synchronized boolean isIdleAfter(View view) {
+        return !closed && !reading && next.revision() > view.meta().revision();
+    }
+
+    /**
+     * Moves past the revisions without changes of the range, so that their compaction does not end this watch.
+     *
+     * @return the revision of the next change; {@link Long#MAX_VALUE} if there is none, or if it is removed
+     */
+    long skipToNextEvent(View view) {
+        return withHistory(view, oldest -> skipToNextEvent(view, oldest));
+    }
+
+    private synchronized long skipToNextEvent(View view, long oldest) {
+        Pending pending = pending(view, oldest, 1);
+        if (pending.compactRevision() != 0) {
+            return Long.MAX_VALUE;
+        }
+        List<Row> rows = pending.rows();
+        long revision =
+                rows.isEmpty() ? view.meta().revision() + 1 : rows.get(0).mod();
+        if (revision > next.revision()) {
+            next = new Moment(revision, 0);
+        }
+        return rows.isEmpty() ? Long.MAX_VALUE : revision;
+    }
+
+    /** Calls the listener if the last poll found nothing. */
     void available() {
         synchronized (this) {
             if (!waiting || closed) {
@@ -178,7 +314,11 @@ public final class Watch implements AutoCloseable {
         listener.run();
     }
 
-    /** Ends the watch. Further calls of {@link #poll} return nothing. */
+    private synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /** Ends the watch. Further polls return nothing. */
     @Override
     public void close() {
         synchronized (this) {

@@ -1,11 +1,11 @@
 package io.jangada.kv.watch;
 
 import io.jangada.kv.engine.Snapshot;
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.RowLog;
 import io.jangada.kv.model.Bytes;
-import io.jangada.kv.model.WatchEvent;
-import io.jangada.kv.mvcc.EventReader;
-import io.jangada.kv.mvcc.KeyRange;
-import io.jangada.kv.mvcc.Meta;
+import io.jangada.kv.mvcc.View;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,27 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the changes of a store to its watches.
+ * The watches of a store.
  *
- * <p>After each batch of commands, one thread reads the new changes from the store and adds them to the memory of the
- * ranges that contain them. Applying commands does not wait for that, and a store without watches does no work.
+ * <p>After each batch of commands, one thread looks up the keys of the new events among the watched ranges, and calls
+ * the listeners of their watches. Applying commands does not wait for that, and a store without watches does no work.
  *
  * <p>Thread-safe. Closing the store does not call the listeners, so close the watches before.
  */
 public final class Watches {
-    /** The distance from which on a slow watch reads from the store instead of memory. */
-    private static final long MAX_DISTANCE_BYTES = 8 << 20;
-
-    /** The limits of one step of a publication. After each step, watches that lag far behind leave the memory. */
-    private static final long STEP_BYTES = 1 << 20;
-
-    private static final int STEP_REVISIONS = 10_000;
-
     /**
-     * The limit for pairs of a change and a range in one step. Without it, a change of many keys in many overlapping
-     * ranges would need quadratic memory.
+     * The limit for events, and for pairs of an event and a range, in one step. Beyond it, all listeners are called:
+     * each watch finds its own events faster.
      */
-    private static final int STEP_MATCHES = 100_000;
+    private static final int MAX_MATCHES = 20_000;
 
     /**
      * The pause after a publication, for each watch that gets changes. A change for many watches costs more than its
@@ -57,30 +50,46 @@ public final class Watches {
 
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
 
-    private final Supplier<? extends @Nullable Snapshot> states;
+    private final Supplier<@Nullable View> states;
     private final Executor executor;
     private final Map<Subscribers.Key, Subscribers> subscribers = new HashMap<>();
     private final RangeIndex index = new RangeIndex();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    /** The number of subscribers that need the replaced versions. */
-    private int withPrevious;
+    /** The number of steps that have begun. A poll during which it changes may have missed its listener. */
+    private final AtomicLong wakeUps = new AtomicLong();
 
     private volatile boolean active;
     /** The thread that applied the last change. */
     private volatile @Nullable Thread applying;
 
-    private volatile long published;
+    /** The revision up to which the listeners were called. */
+    private long published;
+
     private volatile @Nullable Throwable failure;
 
     /**
-     * Creates an empty collection.
+     * Creates an empty collection for the engine of a store.
      *
-     * @param states provides the current state of the store, which is closed after use; null if the store is closed
-     * @param executor runs the publications
+     * @param states provides a snapshot of the engine, which is closed after use; null if the store is closed
+     * @param executor calls the listeners
+     * @deprecated each call reads all keys of the snapshot; use {@link io.jangada.kv.KeyValueStore#watches}
      */
+    @Deprecated
     public Watches(Supplier<? extends @Nullable Snapshot> states, Executor executor) {
+        this(executor, () -> {
+            Snapshot state = states.get();
+            return state == null ? null : View.load(state);
+        });
+    }
+
+    private Watches(Executor executor, Supplier<@Nullable View> states) {
         this.states = states;
         this.executor = executor;
+    }
+
+    /** Creates the watches of a {@link io.jangada.kv.KeyValueStore}, which provides its views. Only for that class. */
+    public static Watches ofStore(Supplier<? extends @Nullable AutoCloseable> views, Executor executor) {
+        return new Watches(executor, () -> (View) views.get());
     }
 
     /**
@@ -95,29 +104,20 @@ public final class Watches {
     public Watch open(Bytes key, Bytes rangeEnd, long startRevision, boolean previous, Runnable listener) {
         KeyRange range = KeyRange.of(key, rangeEnd);
         Watch watch;
-        boolean first;
-        try (Snapshot state = state()) {
+        try (View view = state()) {
+            long current = view.meta().revision();
             synchronized (this) {
-                long current = Meta.of(state).revision();
-                first = subscribers.isEmpty();
-                if (first) {
-                    published = Math.max(published, current);
-                    active = true;
-                }
+                published = subscribers.isEmpty() ? current : published;
+                active = true;
                 Subscribers all = subscribers.computeIfAbsent(new Subscribers.Key(range, previous), wanted -> {
                     Subscribers added = new Subscribers(wanted);
                     index.add(added);
-                    withPrevious += previous ? 1 : 0;
                     return added;
                 });
-                long next = startRevision <= 0 ? Math.max(current, published) + 1 : startRevision;
-                watch = new Watch(this, all, listener, next, published);
+                long next = startRevision <= 0 ? current + 1 : startRevision;
+                watch = new Watch(this, all, listener, next, view.meta().compactRevision());
                 all.watches().add(watch);
             }
-        }
-        if (first) {
-            // A change after the state above may have been applied before this collection was active.
-            changed();
         }
         return watch;
     }
@@ -128,15 +128,14 @@ public final class Watches {
             if (all.watches().remove(watch) && all.watches().isEmpty()) {
                 subscribers.remove(all.key());
                 index.remove(all);
-                withPrevious -= all.key().previous() ? 1 : 0;
                 active = !subscribers.isEmpty();
             }
         }
     }
 
     /** Returns the current state of the store, which must be closed soon. */
-    Snapshot state() {
-        Snapshot state = states.get();
+    View state() {
+        View state = states.get();
         Throwable broken = failure;
         if (state == null || broken != null) {
             if (state != null) {
@@ -147,13 +146,30 @@ public final class Watches {
         return state;
     }
 
-    boolean hasFailed() {
-        return failure != null;
+    @Nullable
+    View stateIfOpen() {
+        return states.get();
     }
 
-    /** Returns the revision up to which all changes are in the memory of their ranges. */
-    long publishedRevision() {
-        return published;
+    long wakeUps() {
+        return wakeUps.get();
+    }
+
+    /**
+     * Moves each watch past the revisions without changes of its range. The store calls this before it removes events.
+     *
+     * @return the first revision that a watch has not delivered and can still get; {@link Long#MAX_VALUE} without one
+     */
+    public long skipToNextEvents() {
+        long oldest = Long.MAX_VALUE;
+        List<Watch> all = all();
+        // The view is newer than these watches.
+        try (View view = states.get()) {
+            for (Watch watch : view == null ? List.<Watch>of() : all) {
+                oldest = Math.min(oldest, watch.skipToNextEvent(view));
+            }
+        }
+        return oldest;
     }
 
     /** Must be called after each batch of commands, when readers see its changes. Returns soon. */
@@ -172,13 +188,11 @@ public final class Watches {
         // Reset before the state is read, so that each later change schedules another publication.
         scheduled.set(false);
         try {
-            boolean more = true;
-            while (more) {
-                more = publishStep();
-            }
+            callListeners();
         } catch (RuntimeException | Error e) {
             LOG.error("cannot read the changes for watches; all watches of this member end. Restart this member", e);
             failure = e;
+            wakeUps.incrementAndGet();
             all().forEach(Watches::callListener);
         }
     }
@@ -197,98 +211,42 @@ public final class Watches {
         }
     }
 
-    /** Publishes some of the new changes. Returns whether there are more. */
-    private boolean publishStep() {
-        List<Watch> informed = new ArrayList<>();
-        boolean more = false;
-        try (Snapshot state = states.get()) {
-            if (state != null) {
-                more = publishStep(state, informed);
+    private void callListeners() {
+        List<Watch> informed = List.of();
+        try (View view = states.get()) {
+            if (view != null) {
+                wakeUps.incrementAndGet();
+                informed = changedWatches(view);
             }
         }
         informed.forEach(Watches::callListener);
         long pause = Math.min(MAX_PAUSE_NANOS, informed.size() * PAUSE_NANOS);
-        // In a store without threads of its own, the applying thread publishes, and commands would wait for it.
-        if (!more && pause >= MIN_PAUSE_NANOS && Thread.currentThread() != applying) {
+        // In a store without threads of its own, the applying thread calls the listeners, and commands would wait.
+        if (pause >= MIN_PAUSE_NANOS && Thread.currentThread() != applying) {
             LockSupport.parkNanos(this, pause);
         }
-        return more;
     }
 
-    private synchronized boolean publishStep(Snapshot state, List<Watch> informed) {
-        Meta meta = Meta.of(state);
-        long until = meta.revision();
-        if (until <= published) {
-            return false;
+    /** Returns the watches that may have new events in this view. */
+    private synchronized List<Watch> changedWatches(View view) {
+        long from = published + 1;
+        published = view.meta().revision();
+        RowLog log = view.index().log();
+        long position = log.find(new Moment(from, 0));
+        if (from < view.meta().compactRevision() || log.end() - position > MAX_MATCHES) {
+            return all();
         }
         Set<Subscribers> changed = new LinkedHashSet<>();
-        // The watches leave the memory before the revision is published, so that none counts as complete until there.
-        if (meta.compactRevision() > published + 1) {
-            // Some of the changes are compacted already. Each watch finds out whether it needs them.
-            continueInStore(until, changed);
-        } else {
-            until = read(state, until, changed);
-            for (Subscribers all : changed) {
-                all.limitMemory(until, MAX_DISTANCE_BYTES);
+        for (long matches = 0; position < log.end() && changed.size() < subscribers.size(); position++) {
+            List<Subscribers> found = index.find(log.get(position).key());
+            changed.addAll(found);
+            matches += found.size();
+            if (matches > MAX_MATCHES) {
+                return all();
             }
         }
-        published = until;
+        List<Watch> informed = new ArrayList<>();
         changed.forEach(all -> informed.addAll(all.watches()));
-        return until < meta.revision();
-    }
-
-    /** Lets all watches read the changes up to this revision from the store. */
-    private void continueInStore(long until, Set<Subscribers> changed) {
-        for (Subscribers all : subscribers.values()) {
-            all.discardRevision();
-            all.leaveMemory(until);
-            changed.add(all);
-        }
-    }
-
-    /**
-     * Adds new changes to the memory of their ranges.
-     *
-     * @param changed receives the ranges with changes
-     * @return the revision up to which all changes were added, at most {@code until}
-     */
-    private long read(Snapshot state, long until, Set<Subscribers> changed) {
-        long bytes = 0;
-        long matches = 0;
-        try (EventReader reader = new EventReader(state, published + 1, index::contains, withPrevious > 0)) {
-            long revision = reader.nextRevision();
-            for (int revisions = 1; revision != 0; revisions++) {
-                Set<Subscribers> now = new LinkedHashSet<>();
-                List<WatchEvent> events = reader.read();
-                long maxMatches = matches + STEP_MATCHES + 2L * (events.size() + subscribers.size());
-                for (WatchEvent event : events) {
-                    bytes += event.sizeBytes();
-                    matches += collect(event, now);
-                    if (matches > maxMatches) {
-                        continueInStore(revision, changed);
-                        return revision;
-                    }
-                }
-                for (Subscribers all : now) {
-                    all.endRevision(revision);
-                }
-                changed.addAll(now);
-                if (bytes >= STEP_BYTES || matches >= STEP_MATCHES || revisions == STEP_REVISIONS) {
-                    return revision;
-                }
-                revision = reader.nextRevision();
-            }
-        }
-        return until;
-    }
-
-    /** Passes a change to the ranges that contain it, adds them to the set, and returns their number. */
-    private int collect(WatchEvent event, Set<Subscribers> changed) {
-        List<Subscribers> found = index.find(event.kv().key());
-        for (Subscribers all : found) {
-            all.collect(event);
-            changed.add(all);
-        }
-        return found.size();
+        return informed;
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.kv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.kv.memory.ChunkPool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,17 +28,6 @@ class EngineContractTest {
     void diskIsAnOrderedMapWithSnapshots(@TempDir Path folder) throws IOException {
         for (long seed = 0; seed < 12; seed++) {
             run(RocksEngine.open(folder.resolve("seed-" + seed)), seed);
-        }
-    }
-
-    /** The open snapshots exhaust the small pools, so batches also go directly to the database. */
-    @Test
-    @Tag("slow")
-    void diskIsTheSameWithLittleMemory(@TempDir Path folder) throws IOException {
-        for (int seed = 0; seed < (Boolean.getBoolean("jangada.long") ? 240 : 12); seed++) {
-            ChunkPool pool = new ChunkPool(seed % 4 == 3 ? 12 : 1_024, 2 * (seed % 12));
-            run(RocksEngine.open(folder.resolve("seed-" + seed), pool), seed);
-            assertThat(pool.availableBytes()).isEqualTo(pool.capacityBytes());
         }
     }
 

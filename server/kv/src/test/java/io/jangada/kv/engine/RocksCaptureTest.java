@@ -1,44 +1,60 @@
 package io.jangada.kv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.kv.memory.ChunkPool;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.Arrays;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a snapshot that starts while the disk hangs: collecting its files waits, but the applying thread does not. */
+/** Tests the files of a snapshot while writes continue. */
 class RocksCaptureTest {
     private static final byte[] KEY = {1};
 
     @Test
     @Timeout(120)
-    void aSnapshotWaitsForTheDiskAndContainsNoLaterBatch(@TempDir Path folder) throws IOException {
-        StoreFolder home = StoreFolder.open(folder);
-        RocksLibrary.load(home);
-        CompletableFuture<Boolean> disk = new CompletableFuture<>();
-        try (RocksDatabase database = RocksDatabase.open(home, 1);
-                BufferedWrites writes = new BufferedWrites(database, new ChunkPool(1_024, 12))) {
-            Future<?> hanging = writes.flushAndRun(disk::join);
-            writes.write(put((byte) 1));
-            try (RocksCapture capture = new RocksCapture(database.db(), writes, home, 1)) {
-                writes.write(put((byte) 2));
-                assertThat(hanging).isNotDone();
-                disk.complete(true);
-                writes.flush();
-                assertThat(capture.files()).anyMatch(file -> file.name().endsWith(".sst"));
-                assertThat(capture.get(KEY)).containsExactly(1);
+    void theFilesContainNoLaterBatch(@TempDir Path folder) throws IOException {
+        try (Engine engine = RocksEngine.open(folder)) {
+            engine.write(put((byte) 1));
+            try (Engine.Capture capture = engine.capture().orElseThrow()) {
+                engine.write(put((byte) 2));
+                assertThat(capture.files()).anyMatch(file -> file.name().endsWith(BlobFile.SUFFIX));
+                assertThat(capture.get(KEY)).containsOnly(1);
+            }
+        }
+    }
+
+    /** The checksums of a snapshot would make the damaged file look intact. */
+    @Test
+    @Timeout(120)
+    void aDamagedValueIsNotCaptured(@TempDir Path folder) throws IOException {
+        try (Engine engine = RocksEngine.open(folder)) {
+            engine.write(put((byte) 1));
+            engine.flush();
+            try (Stream<Path> files = Files.walk(folder)) {
+                Path values = files.filter(file -> file.toString().endsWith(BlobFile.SUFFIX))
+                        .findFirst()
+                        .orElseThrow();
+                byte[] content = Files.readAllBytes(values);
+                content[content.length - 35] ^= 1;
+                Files.write(values, content);
+            }
+            try (Engine.Capture capture = engine.capture().orElseThrow()) {
+                assertThatThrownBy(capture::files).hasMessageContaining("is damaged");
             }
         }
     }
 
     private static Batch put(byte value) {
         Batch batch = new Batch();
-        batch.put(KEY, new byte[] {value});
+        byte[] large = new byte[1_000];
+        Arrays.fill(large, value);
+        batch.put(KEY, large);
         return batch;
     }
 }

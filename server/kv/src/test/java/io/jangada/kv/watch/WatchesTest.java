@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
+import io.jangada.kv.engine.Batch;
 import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.model.Bytes;
@@ -16,13 +17,18 @@ import io.jangada.kv.model.WatchEvent;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,11 +38,9 @@ class WatchesTest {
     private static final long MEBIBYTE = 1 << 20;
 
     private final MemoryEngine engine = new MemoryEngine();
-    private final KeyValueStore store = KeyValueStore.open(engine);
-    /** Runs when the watches have taken the state of the store. */
-    private final Deque<Runnable> afterState = new ArrayDeque<>();
-
-    private final Watches watches = new Watches(this::state, Runnable::run);
+    private final AtomicLong nanos = new AtomicLong();
+    private final KeyValueStore store = KeyValueStore.open(engine, nanos::get);
+    private final Watches watches = store.watches();
     private final AtomicInteger calls = new AtomicInteger();
 
     @AfterEach
@@ -44,18 +48,8 @@ class WatchesTest {
         store.close();
     }
 
-    private @Nullable Snapshot state() {
-        Snapshot state = engine.snapshot();
-        Runnable action = afterState.poll();
-        if (action != null) {
-            action.run();
-        }
-        return state;
-    }
-
     private void apply(KvRequest request) {
         apply(store, request);
-        watches.changed();
     }
 
     private static void apply(KeyValueStore store, KvRequest request) {
@@ -65,7 +59,7 @@ class WatchesTest {
     }
 
     @Test
-    void aChangeOfManyKeysInManyOverlappingRangesIsReadFromTheStore() {
+    void aChangeOfManyKeysInManyOverlappingRangesReachesEachWatch() {
         List<Watch> all = new ArrayList<>();
         for (int i = 1_000; i < 2_000; i++) {
             apply(put("k" + i, 1));
@@ -79,9 +73,7 @@ class WatchesTest {
 
         for (int i = 0; i < 1_000; i += 111) {
             Watch watch = all.get(i);
-            assertThat(watch.readsStore()).isTrue();
-            assertThat(watch.poll(MEBIBYTE).events()).hasSize(1 + 1_000 - i);
-            assertThat(watch.poll(MEBIBYTE).events()).hasSize(1);
+            assertThat(all(watch)).hasSize(1 + 1_000 - i + 1);
             assertThat(watch.poll(MEBIBYTE).events()).isEmpty();
         }
     }
@@ -112,35 +104,94 @@ class WatchesTest {
         return LongStream.rangeClosed(from, to).boxed().toList();
     }
 
+    /** The constructor of the first release, with states that change right after they were taken. */
     @Test
-    void aChangeWhileTheFirstWatchIsOpenedIsDelivered() {
-        afterState.add(() -> apply(put("a", 1)));
-        Watch watch = watch("a", 0);
-        assertThat(revisions(watch.poll(1))).containsExactly(2L);
+    void aChangeDuringAPollIsDelivered() throws ReflectiveOperationException {
+        Deque<Runnable> afterState = new ArrayDeque<>();
+        Supplier<Snapshot> states = () -> {
+            Snapshot state = engine.snapshot();
+            Optional.ofNullable(afterState.poll()).ifPresent(Runnable::run);
+            return state;
+        };
+        Watches own = Watches.class
+                .getConstructor(Supplier.class, Executor.class)
+                .newInstance(states, (Executor) Runnable::run);
+        Runnable change = () -> {
+            apply(put("a", 1));
+            own.changed();
+        };
+        afterState.add(change);
+        Watch watch = own.open(Bytes.of("a"), Bytes.EMPTY, 0, false, calls::incrementAndGet);
+        assertThat(all(watch)).containsExactly(2L);
+        afterState.add(change);
+        assertThat(all(watch)).containsExactly(3L);
+        change.run();
+        assertThat(all(watch)).containsExactly(4L);
     }
 
     @Test
-    void aChangeDuringAPublicationIsDelivered() {
-        Watch watch = watch("a", 0);
-        assertThat(watch.poll(1).events()).isEmpty();
-        afterState.add(() -> apply(put("a", 1)));
-        apply(put("a", 1));
-        assertThat(all(watch)).containsExactly(2L, 3L);
-    }
-
-    @Test
-    void watchesThatLagByDifferentDistancesSoonGetEqualBatches() {
-        Watch behind = watch("a", 0);
-        Watch ahead = watch("a", 0);
-        for (int i = 0; i < 300; i++) {
+    void watchesOfOneRangeShareTheirEvents() {
+        Watch first = watch("a", 0);
+        Watch second = watch("a", 0);
+        apply(put("a", 1_000));
+        int shared = 0;
+        // A garbage collection may end the sharing at any time.
+        for (int i = 0; i < 100; i++) {
             apply(put("a", 1_000));
+            shared += first.poll(MEBIBYTE) == second.poll(MEBIBYTE) ? 1 : 0;
         }
-        assertThat(revisions(ahead.poll(1))).containsExactly(2L);
-        assertThat(revisions(behind.poll(MEBIBYTE)))
-                .endsWith(revisions(ahead.poll(MEBIBYTE)).toArray(new Long[0]));
-        assertThat(behind.poll(MEBIBYTE).events())
-                .isNotEmpty()
-                .isEqualTo(ahead.poll(MEBIBYTE).events());
+        assertThat(shared).isGreaterThan(50);
+    }
+
+    @Test
+    void aLargeRevisionComesInPartsWithAllPreviousVersions() {
+        for (int i = 0; i < 5_000; i++) {
+            apply(put("k" + i, 10_000));
+        }
+        Watch parts = watches.open(Bytes.of("k"), ALL, 0, true, () -> {});
+        Watch whole = watches.open(Bytes.of("k"), ALL, 0, true, () -> {});
+        apply(new DeleteRangeRequest(Bytes.of("k"), ALL, false));
+        List<WatchEvent> events = new ArrayList<>();
+        do {
+            assertThat(parts.completeUntil()).isZero();
+            long bytes = parts.pendingBytes(MEBIBYTE, false);
+            List<WatchEvent> part = parts.pollPart(bytes).events();
+            assertThat(part.stream().mapToLong(WatchEvent::sizeBytes).sum())
+                    .isEqualTo(bytes)
+                    .isLessThan(2 * MEBIBYTE);
+            events.addAll(part);
+        } while (parts.isInsideRevision());
+        assertThat(events).hasSize(5_000).allMatch(event -> event.prevKv() != null);
+        assertThat(whole.pendingBytes(1, true))
+                .isEqualTo(events.stream().mapToLong(WatchEvent::sizeBytes).sum());
+        assertThat(whole.poll(1).events()).isEqualTo(events);
+    }
+
+    @Test
+    void aCompactionWaitsForAWatchThatWasUpToDateButNotWithoutEnd() {
+        Watch prompt = watch("a", 0);
+        Watch stalled = watch("a", 0);
+        Watch idle = watch("b", 0);
+        for (int i = 0; i < 3; i++) {
+            apply(put("a", 1));
+        }
+        apply(new CompactRequest(4, false));
+        assertThat(all(prompt)).containsExactly(2L, 3L, 4L);
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(4));
+        apply(put("b", 1));
+        assertThat(stalled.poll(MEBIBYTE).compactRevision()).isEqualTo(4);
+        assertThat(all(idle)).containsExactly(5L);
+    }
+
+    @Test
+    void aWatchEndsInsteadOfOmittingAPreviousVersion() {
+        apply(put("a", 1));
+        apply(put("a", 1));
+        apply(new CompactRequest(3, false));
+        WatchBatch batch =
+                watches.open(Bytes.of("a"), Bytes.EMPTY, 3, true, () -> {}).poll(MEBIBYTE);
+        assertThat(batch.events()).isEmpty();
+        assertThat(batch.compactRevision()).isEqualTo(4);
     }
 
     @Test
@@ -176,38 +227,28 @@ class WatchesTest {
     }
 
     @Test
-    void aFailedReadEndsAllWatches() {
+    void aMissingValueFailsThePollAndEndsTheWatch() {
         Watch watch = watch("a", 0);
-        assertThat(watch.poll(1).events()).isEmpty();
-        afterState.add(() -> {
-            throw new IllegalStateException("a broken disk");
-        });
         apply(put("a", 1));
-        assertThat(calls).hasValue(1);
-        assertThatThrownBy(() -> watch.poll(1)).hasRootCauseMessage("a broken disk");
-        assertThatThrownBy(() -> watch("a", 0)).hasRootCauseMessage("a broken disk");
+        Batch damage = new Batch();
+        damage.delete(ByteBuffer.allocate(13).put((byte) 0x51).putLong(2).array());
+        engine.write(damage);
+        apply(put("a", 1));
+        assertThatThrownBy(() -> watch.poll(1)).hasMessageContaining("lacks a value of revision 2");
+        assertThat(watch.poll(1).events()).isEmpty();
     }
 
     @Test
-    void aSlowWatchKeepsLittleMemoryAndMissesNothing() {
+    void aSlowWatchMissesNothing() {
         Watch slow = watch("a", 0);
         Watch fast = watch("a", 0);
-        long longest = 0;
         for (int i = 0; i < 200; i++) {
             apply(put("a", 100_000));
             assertThat(fast.poll(1).events()).hasSize(1);
-            longest = Math.max(longest, memory(slow));
         }
-        assertThat(longest).isBetween(7 * MEBIBYTE, 10 * MEBIBYTE);
-        assertThat(memory(fast)).isZero();
         assertThat(slow.completeUntil()).isZero();
         assertThat(all(slow)).isEqualTo(range(2, 201));
         assertThat(slow.completeUntil()).isEqualTo(201);
-    }
-
-    /** Returns the size of the changes that this watch protects from the garbage collector. */
-    private static long memory(Watch watch) {
-        return watch.distanceTo(watch.subscribers().history().last());
     }
 
     /** The changes before the slow watch's first one in memory are compacted, but none of them was in its range. */
@@ -221,13 +262,12 @@ class WatchesTest {
         for (int i = 0; i < 100; i++) {
             apply(put("a", 100_000));
         }
-        assertThat(memory(slow)).isLessThan(9 * MEBIBYTE);
         assertThat(all(slow)).isEqualTo(range(102, 201));
     }
 
     /** After a restored snapshot, the watches get all its changes at once. */
     @Test
-    void manyNewChangesAreNotKeptInMemory() throws IOException {
+    void aWatchContinuesInARestoredState() throws IOException {
         Watch watch = store.watches().open(ALL, ALL, 0, false, () -> {});
         byte[] snapshot;
         try (KeyValueStore other = KeyValueStore.inMemory()) {
@@ -241,7 +281,6 @@ class WatchesTest {
             snapshot = out.toByteArray();
         }
         store.restore(200, 1, new ByteArrayInputStream(snapshot));
-        assertThat(memory(watch)).isLessThan(10 * MEBIBYTE);
         assertThat(all(watch)).isEqualTo(range(2, 201));
     }
 

@@ -29,6 +29,8 @@ final class ClientWatch {
     private boolean queued;
     /** True if no changes were sent since the last progress report. */
     private boolean idle = true;
+    /** True if the last response has announced another fragment. */
+    private boolean insideResponse;
 
     /** @param listener gets this watch on any thread when it may have changes again */
     ClientWatch(
@@ -111,8 +113,14 @@ final class ClientWatch {
         return before && reportsProgress;
     }
 
-    WatchBatch poll() {
-        return position.poll(BATCH_BYTES);
+    /** Returns the memory of the next changes. A client without support for fragments gets whole revisions. */
+    long pendingBytes() {
+        return position.pendingBytes(BATCH_BYTES, !format.hasFragments());
+    }
+
+    /** Returns the changes that {@link #pendingBytes} has measured. */
+    WatchBatch poll(long bytes) {
+        return bytes == 0 || format.hasFragments() ? position.pollPart(bytes) : position.poll(bytes);
     }
 
     /**
@@ -122,6 +130,12 @@ final class ClientWatch {
     List<byte[]> encode(List<WatchEvent> events, EventEncoder encoder) {
         List<byte[]> fragments = encoder.encode(events, format);
         idle &= fragments.isEmpty();
-        return fragments;
+        if (position.isInsideRevision()) {
+            insideResponse |= !fragments.isEmpty();
+            return EventEncoder.continued(fragments);
+        }
+        boolean needsEnd = insideResponse && fragments.isEmpty();
+        insideResponse = false;
+        return needsEnd ? List.of(new byte[0]) : fragments;
     }
 }

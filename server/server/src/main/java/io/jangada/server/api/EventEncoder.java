@@ -4,6 +4,7 @@ import io.jangada.etcd.mvcc.Event;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.model.WatchEvent;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * events one after the other, so they share the last results. Thread-safe.
  */
 final class EventEncoder {
+    private static final byte[] CONTINUED =
+            WatchResponse.newBuilder().setFragment(true).build().toByteArray();
     private static final int KEPT_RESULTS = 32;
     private static final int MAX_KEPT_BYTES = 256 << 10;
 
@@ -25,6 +28,10 @@ final class EventEncoder {
      * @param maxFragmentBytes the size from which on events are split over several responses
      */
     record Format(boolean puts, boolean deletions, long maxFragmentBytes) {
+        boolean hasFragments() {
+            return maxFragmentBytes < Long.MAX_VALUE;
+        }
+
         boolean includes(WatchEvent event) {
             return event.deletion() ? deletions : puts;
         }
@@ -52,6 +59,18 @@ final class EventEncoder {
             kept.set(slot, new Encoded(events, format, fragments));
         }
         return fragments;
+    }
+
+    /** Returns these fragments with the announcement of a further one. */
+    static List<byte[]> continued(List<byte[]> fragments) {
+        List<byte[]> all = new ArrayList<>(fragments);
+        if (!all.isEmpty()) {
+            byte[] last = all.get(all.size() - 1);
+            byte[] marked = Arrays.copyOf(last, last.length + CONTINUED.length);
+            System.arraycopy(CONTINUED, 0, marked, last.length, CONTINUED.length);
+            all.set(all.size() - 1, marked);
+        }
+        return all;
     }
 
     private static List<byte[]> fragments(List<WatchEvent> events, Format format) {

@@ -18,8 +18,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 
 /**
- * A response to a range request that is encoded while it is sent. The store is read twice, because a gRPC message
- * begins with its length.
+ * A response to a range request that is encoded while it is sent. A gRPC message begins with its length, so the range
+ * is first measured in the index.
  *
  * <p>A protobuf message is the concatenation of its fields, so each key-value pair is encoded as a message of its own.
  */
@@ -60,13 +60,9 @@ final class StreamedRange {
     static StreamedRange measure(RangeScan scan, ResponseHeader header, Executor reads, BooleanSupplier wanted) {
         try {
             RangeResponse first = RangeResponse.newBuilder().setHeader(header).build();
-            long bytes = first.getSerializedSize();
-            long largestPair = 0;
-            for (KeyValue kv = scan.next(); kv != null; kv = scan.next()) {
-                int pair = encode(kv).getSerializedSize();
-                largestPair = Math.max(largestPair, pair);
-                bytes += pair;
-                if (bytes > MAX_MESSAGE_BYTES) {
+            Size size = new Size();
+            while (scan.skip(size::add)) {
+                if (size.bytes > MAX_MESSAGE_BYTES - LEAST_MEMORY_BYTES) {
                     throw new ExplainedException(Status.RESOURCE_EXHAUSTED.withDescription(
                             "etcdserver: the answer is larger than 2 GiB, the limit of a message; read the range in"
                                     + " parts (limit)"));
@@ -81,10 +77,30 @@ final class StreamedRange {
                     .setCount(summary.count())
                     .build();
             scan.restart();
-            return new StreamedRange(scan, reads, first, last, bytes + last.getSerializedSize(), largestPair);
+            long bytes = first.getSerializedSize() + size.bytes + last.getSerializedSize();
+            return new StreamedRange(scan, reads, first, last, bytes, size.largestPair);
         } catch (Throwable e) {
             scan.close();
             throw e;
+        }
+    }
+
+    /** The length of the encoded pairs. */
+    private static final class Size {
+        private long bytes;
+        private long largestPair;
+
+        void add(KeyValue withoutValue, int valueBytes) {
+            int pair = fieldBytes(ResponseEncoder.keyValue(withoutValue).getSerializedSize() + fieldBytes(valueBytes));
+            bytes += pair;
+            largestPair = Math.max(largestPair, pair);
+        }
+
+        /**
+         * A field with a number below 16 has a tag of one byte, its length and its content. An empty one is omitted.
+         */
+        private static int fieldBytes(int contentBytes) {
+            return contentBytes == 0 ? 0 : 1 + CodedOutputStream.computeUInt32SizeNoTag(contentBytes) + contentBytes;
         }
     }
 

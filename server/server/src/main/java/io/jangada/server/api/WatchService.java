@@ -34,7 +34,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
         this.store = backend.store();
         this.access = backend.access();
         this.headers = headers;
-        this.storeReads = backend.readPool().small();
+        this.storeReads = backend.readPool().parts();
         this.streams = streams;
         this.maxFragmentBytes = backend.limits().maxRequestBytes();
         this.progressInterval = backend.limits().watchProgressInterval();

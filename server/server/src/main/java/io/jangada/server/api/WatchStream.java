@@ -24,9 +24,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,22 +44,23 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private static final int FEW_WATCHES = 100;
 
     /** A batch of this size needs no reservation, which would take the lock of the budget once more. */
-    private static final long UNRESERVED_BYTES = 4 << 10;
+    private static final long UNRESERVED_BYTES = 16 << 10;
+
+    /** A larger batch takes too long to read on the event loop. */
+    private static final long RECENT_BYTES = 2 << 20;
 
     private final WatchService service;
     private final Caller caller = Caller.current();
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
     /** The watches that may have changes to deliver. */
     private final Set<ClientWatch> queue = new LinkedHashSet<>();
-    /** The watches that must read earlier changes from the store. One at a time does, to limit the memory. */
-    private final Set<ClientWatch> lagging = new LinkedHashSet<>();
-
     /** The watches for which the store has reported changes, until the event loop adds them to {@code queue}. */
     private final Queue<ClientWatch> notified = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean notificationScheduled = new AtomicBoolean();
-    private boolean readsStore;
-    private boolean awaitsMemory;
+    /** True while a delivery waits for memory or for another thread. One at a time does, to limit the memory. */
+    private boolean delivering;
+
     private long nextId;
     /** The store's revision when the client requested a progress report; 0 if it waits for none. */
     private long progressRequestedAt;
@@ -134,7 +136,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         watches.put(id, watch);
         // A client without a start revision resumes after the revision of this header.
         long revision = request.getStartRevision() == 0
-                ? watch.position().nextRevision() - 1
+                ? watch.position().startRevision() - 1
                 : service.store().revision();
         send(WatchResponse.newBuilder()
                 .setHeader(header(revision))
@@ -185,7 +187,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private void remove(ClientWatch watch) {
         watches.remove(watch.id());
         queue.remove(watch);
-        lagging.remove(watch);
         watch.position().close();
         charge().add(Use.LASTING, -watch.memoryBytes());
     }
@@ -219,15 +220,14 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     @Override
     void ready() {
         try {
-            while (isReady() && !queue.isEmpty() && !awaitsMemory) {
+            while (isReady() && !queue.isEmpty() && !delivering) {
                 ClientWatch watch = removeFirst(queue);
                 if (watch.position().readsStore()) {
-                    lagging.add(watch);
+                    readOnOtherThread(watch::pendingBytes, bytes -> reserve(watch, bytes, true));
                 } else {
-                    deliverRecent(watch);
+                    reserve(watch, watch.pendingBytes(), false);
                 }
             }
-            readStore();
             reportRequestedProgress();
         } catch (RuntimeException e) {
             fail(e);
@@ -241,79 +241,64 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         return first;
     }
 
-    /** Delivers recent changes as soon as there is memory to encode them. Until then, the watches share them. */
-    private void deliverRecent(ClientWatch watch) {
-        WatchBatch batch = watch.poll();
-        long bytes = reservationFor(batch);
-        if (charge().tryAdd(Use.WORK, bytes)) {
-            deliverReserved(watch, batch, bytes);
+    /** Reads and delivers the next changes of a watch as soon as there is memory for them. */
+    private void reserve(ClientWatch watch, long bytes, boolean lags) {
+        // The events and their encoding are in memory at the same time.
+        long reserved = bytes <= UNRESERVED_BYTES ? 0 : 2 * bytes;
+        Runnable read = () -> read(watch, bytes, reserved, lags || bytes > RECENT_BYTES);
+        if (reserved > charge().maxBytes()) {
+            charge().refused(Limit.RESPONSE_BYTES);
+            end(
+                    watch,
+                    "etcdserver: the events of one revision need more than " + (charge().maxBytes() >> 20)
+                            + " MiB of memory, the limit of this server; create the watch with fragment");
+        } else if (reserved == 0 || charge().tryAdd(Use.WORK, reserved)) {
+            read.run();
+        } else {
+            delivering = true;
+            charge().await(reserved, () -> resume(read));
+        }
+    }
+
+    private void read(ClientWatch watch, long bytes, long reserved, boolean onOtherThread) {
+        Consumer<WatchBatch> send = batch -> {
+            watch.dequeued();
+            deliver(watch, batch);
+            charge().add(Use.WORK, -reserved);
+        };
+        if (!onOtherThread) {
+            send.accept(watch.poll(bytes));
             return;
         }
-        awaitsMemory = true;
-        charge().await(bytes, () -> {
-            awaitsMemory = false;
-            resume(watch, batch, bytes);
+        readOnOtherThread(() -> watch.poll(bytes), send.andThen(batch -> {
+            // A call of the listener during the poll has found the watch queued.
+            if (batch.events().isEmpty()) {
+                enqueue(watch);
+            }
+        }));
+    }
+
+    private <T> void readOnOtherThread(Supplier<T> read, Consumer<T> then) {
+        delivering = true;
+        service.storeReads().execute(() -> {
+            try {
+                T result = read.get();
+                inOrder(() -> resume(() -> then.accept(result)));
+            } catch (RuntimeException e) {
+                fail(e);
+            }
         });
     }
 
-    /** The upper limit lets a revision of any size pass. Its response is charged in full while it is sent. */
-    private static long reservationFor(WatchBatch batch) {
-        long bytes = 0;
-        for (WatchEvent event : batch.events()) {
-            bytes += event.sizeBytes();
-        }
-        return bytes <= UNRESERVED_BYTES ? 0 : Math.min(bytes, READ_BYTES);
-    }
-
-    /** Reads the next changes of one watch from the store, on another thread. */
-    private void readStore() {
-        if (!readsStore && isReady() && !lagging.isEmpty()) {
-            readsStore = true;
-            ClientWatch watch = removeFirst(lagging);
-            charge().withWork(READ_BYTES, () -> readStore(watch));
-        }
-    }
-
-    private void readStore(ClientWatch watch) {
+    /** Continues a delivery that has waited, and then the other watches. */
+    private void resume(Runnable step) {
+        delivering = false;
         try {
-            service.storeReads().execute(() -> {
-                try {
-                    WatchBatch batch = watch.poll();
-                    inOrder(() -> storeRead(watch, batch));
-                } catch (RuntimeException e) {
-                    fail(e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            // The clients of other calls keep all threads busy.
-            readsStore = false;
-            charge().add(Use.WORK, -READ_BYTES);
-            lagging.add(watch);
-            retrySoon();
-        }
-    }
-
-    private void storeRead(ClientWatch watch, WatchBatch batch) {
-        readsStore = false;
-        resume(watch, batch, READ_BYTES);
-    }
-
-    /** Delivers a batch that was polled earlier, and continues with the other watches. */
-    private void resume(ClientWatch watch, WatchBatch batch, long reservedBytes) {
-        try {
-            deliverReserved(watch, batch, reservedBytes);
+            step.run();
         } catch (RuntimeException e) {
             fail(e);
         }
-        // Further changes may have become available since the poll.
-        enqueue(watch);
         ready();
-    }
-
-    private void deliverReserved(ClientWatch watch, WatchBatch batch, long reservedBytes) {
-        watch.dequeued();
-        deliver(watch, batch);
-        charge().add(Use.WORK, -reservedBytes);
     }
 
     private void deliver(ClientWatch watch, WatchBatch batch) {
@@ -347,14 +332,20 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             watch.permission().check();
             return true;
         } catch (KvException e) {
+            end(watch, reasonOf(e));
+            return false;
+        }
+    }
+
+    private void end(ClientWatch watch, String reason) {
+        if (watches.get(watch.id()) == watch) {
             remove(watch);
             send(WatchResponse.newBuilder()
                     .setHeader(header(service.store().revision()))
                     .setWatchId(watch.id())
                     .setCanceled(true)
-                    .setCancelReason(reasonOf(e))
+                    .setCancelReason(reason)
                     .build());
-            return false;
         }
     }
 
@@ -371,13 +362,14 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             }
             nextProgressCheckNanos = now + RETRY_MILLIS * 1_000_000;
         }
-        long revision = service.store().revision();
+        long current = service.store().revision();
+        long revision = current;
         for (ClientWatch watch : watches.values()) {
             if (watch.isQueued()) {
                 // The report follows the changes of this watch.
                 return;
             }
-            if (watch.position().nextRevision() > revision + 1) {
+            if (watch.position().startRevision() > current + 1) {
                 // A watch that starts in the future has no progress. As in etcd, there is no response then.
                 progressRequestedAt = 0;
                 return;
@@ -388,7 +380,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             progressRequestedAt = 0;
             send(progress(NO_ID, revision));
         } else {
-            // The store is about to publish its last changes to the watches.
+            // The store is about to call the listener of a watch.
             retrySoon();
         }
     }
@@ -419,7 +411,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         for (ClientWatch watch : watches.values()) {
             if (watch.isProgressDue() && !watch.isQueued() && ready) {
                 long revision = watch.position().completeUntil();
-                if (revision != 0 && watch.position().nextRevision() <= revision + 1) {
+                if (revision != 0 && watch.position().startRevision() <= revision + 1) {
                     send(progress(watch.id(), revision));
                 }
             }
@@ -434,6 +426,5 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         watches.values().forEach(watch -> watch.position().close());
         watches.clear();
         queue.clear();
-        lagging.clear();
     }
 }

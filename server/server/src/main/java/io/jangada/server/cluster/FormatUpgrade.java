@@ -24,7 +24,7 @@ public final class FormatUpgrade {
 
     private void check() {
         if (!done && features.isAvailable(ClusterFeature.HISTORY_PERIODS)) {
-            store.format().usePeriods();
+            store.format().useFiles();
             done = true;
         }
     }

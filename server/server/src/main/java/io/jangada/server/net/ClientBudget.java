@@ -1,6 +1,5 @@
 package io.jangada.server.net;
 
-import io.jangada.kv.engine.RocksEngine;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -96,8 +95,7 @@ public final class ClientBudget {
     /** Returns half of the heap of this JVM, or less if there is less direct memory for network buffers. */
     public static ClientBudget ofThisMachine() {
         long directBytes = PlatformDependent.maxDirectMemory();
-        return new ClientBudget(Math.min(
-                Runtime.getRuntime().maxMemory() / 2, directBytes - RocksEngine.directMemoryBytes(directBytes)));
+        return new ClientBudget(Math.min(Runtime.getRuntime().maxMemory() / 2, directBytes));
     }
 
     /** Sets the timer, which must run each task after {@link #TICK_MILLIS}. */

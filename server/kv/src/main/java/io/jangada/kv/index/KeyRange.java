@@ -1,6 +1,7 @@
-package io.jangada.kv.mvcc;
+package io.jangada.kv.index;
 
 import io.jangada.kv.model.Bytes;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * null.
  */
 public record KeyRange(Bytes start, @Nullable Bytes end, boolean single) {
+    public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null, false);
 
     /**
      * Interprets {@code range_end} as etcd does: empty means the single key, a single zero byte means no upper bound.
@@ -32,19 +34,11 @@ public record KeyRange(Bytes start, @Nullable Bytes end, boolean single) {
         return key.compareTo(start) >= 0 && (end == null || key.compareTo(end) < 0);
     }
 
-    byte[] currentFrom() {
-        return RecordKeys.current(start);
-    }
-
-    byte[] currentTo() {
-        return end == null ? RecordKeys.currentEnd() : RecordKeys.current(end);
-    }
-
-    byte[] historyFrom() {
-        return RecordKeys.historyStart(start);
-    }
-
-    byte[] historyTo() {
-        return end == null ? RecordKeys.historyEnd() : RecordKeys.historyStart(end);
+    /** Returns the first key after the range; null without an upper bound. */
+    byte @Nullable [] after() {
+        if (single) {
+            return Arrays.copyOf(start.array(), start.length() + 1);
+        }
+        return end == null ? null : end.array();
     }
 }

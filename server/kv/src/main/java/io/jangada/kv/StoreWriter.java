@@ -1,0 +1,202 @@
+package io.jangada.kv;
+
+import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.LogPosition;
+import io.jangada.kv.lease.LeaseTimes;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.mvcc.ApplyBatch;
+import io.jangada.kv.mvcc.LeaseTable;
+import io.jangada.kv.mvcc.View;
+import io.jangada.kv.watch.Watches;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the state of a {@link KeyValueStore}, whose methods describe the contracts. One thread at a time does that.
+ */
+final class StoreWriter {
+    private final Generations generations;
+    private final DeferredResponses responses;
+    private final SmallTables tables;
+    private final LeaseTimes leases;
+    private final Watches watches;
+    private final Runnable stopExecutor;
+    private final StateMarks marks = new StateMarks();
+    /** The last applied entry. Its term is 0 while a store of an older program version provides only a lower bound. */
+    private volatile LogPosition applied;
+
+    private @Nullable ApplyBatch batch;
+    private boolean failed;
+    private boolean restoreFailed;
+    private boolean closed;
+
+    StoreWriter(
+            Generations generations,
+            DeferredResponses responses,
+            SmallTables tables,
+            LeaseTimes leases,
+            Watches watches,
+            Runnable stopExecutor) {
+        this.generations = generations;
+        this.responses = responses;
+        this.tables = tables;
+        this.leases = leases;
+        this.watches = watches;
+        this.stopExecutor = stopExecutor;
+        tables.reset(generations.current().engine());
+        try (View view = generations.acquire()) {
+            applied = new LogPosition(view.meta().appliedIndex(), view.meta().knownTerm());
+        }
+        stateReplaced();
+    }
+
+    LogPosition applied() {
+        return applied;
+    }
+
+    @Nullable
+    StateMark newestMark() {
+        return marks.newest();
+    }
+
+    private void startCompaction() {
+        long compactRevision;
+        try (View view = generations.acquire()) {
+            compactRevision = view.meta().compactRevision();
+        }
+        generations.current().compaction().removeBefore(compactRevision);
+    }
+
+    /** Continues with the state in the current engine. */
+    private void stateReplaced() {
+        try (View view = generations.acquire()) {
+            leases.reset(LeaseTable.all(view.records()));
+        }
+        startCompaction();
+        watches.changed();
+    }
+
+    synchronized KvResponse apply(long index, long term, byte[] command) {
+        requireUsable();
+        long before = batch == null ? applied.index() : batch.meta().appliedIndex();
+        if (index <= before) {
+            throw new IllegalStateException(
+                    "entry " + index + " was applied before: the last applied entry is " + before);
+        }
+        failed = true;
+        KvRequest request = KvCommands.decodeEntry(index, term, command);
+        KvResponse response = responses.apply(openBatch(), index, term, request);
+        marks.applied(index, response.revision(), request);
+        failed = false;
+        return response;
+    }
+
+    private ApplyBatch openBatch() {
+        if (batch == null) {
+            batch = new ApplyBatch(generations.acquire(), tables.auth(), tables.alarms());
+        }
+        return batch;
+    }
+
+    synchronized void batchApplied(long index, long term) {
+        requireUsable();
+        ApplyBatch commands = batch;
+        long knownTerm = term;
+        if (commands != null) {
+            failed = true;
+            tables.update(commands);
+            generations.current().views().commit(commands, index, term);
+            knownTerm = commands.meta().knownTerm();
+            leases.changed(commands.leases(), commands.postponesLeases());
+            dropBatch();
+            failed = false;
+            startCompaction();
+            watches.changed();
+        }
+        // A batch without commands is not written: applying its entries again has no effect. The index reaches the
+        // engine with the next batch.
+        applied = new LogPosition(index, knownTerm);
+    }
+
+    private void requireUsable() {
+        if (closed || failed) {
+            throw new IllegalStateException(generations.place()
+                    + (closed ? " is closed" : " has failed and accepts no more commands. Close it and open it again"));
+        }
+        generations.current().compaction().throwIfFailed();
+    }
+
+    synchronized Optional<StateSnapshot> snapshot() {
+        requireBetweenRuns();
+        Generation current = generations.current();
+        boolean asFiles = generations.format().usesFiles();
+        if (asFiles) {
+            current.views().markUseOfFiles();
+        }
+        current.catchUp(applied);
+        return Optional.of(new StoreSnapshot(generations.acquire(), current.engine(), asFiles));
+    }
+
+    synchronized void replace(long index, long term, Generations.Replacement replacement) throws IOException {
+        if (closed || !restoreFailed) { // A node undoes a rejected backup with another restore.
+            requireBetweenRuns();
+        }
+        failed = restoreFailed = true;
+        Generation old = generations.current();
+        old.compaction().stop();
+        // A watch that has missed nothing in the old state must not end because the new one is compacted.
+        watches.skipToNextEvents();
+        Generation fresh = generations.open(replacement.of(old.engine()));
+        tables.reset(fresh.engine());
+        generations.replace(fresh);
+        applied = new LogPosition(index, term);
+        failed = restoreFailed = false;
+        stateReplaced();
+    }
+
+    private void requireBetweenRuns() {
+        requireUsable();
+        if (batch != null) {
+            throw new IllegalStateException(
+                    "batchApplied must be called after the last command and before this operation");
+        }
+    }
+
+    private void dropBatch() {
+        if (batch != null) {
+            batch.close();
+            batch = null;
+        }
+    }
+
+    synchronized void flush() {
+        requireUsable();
+        persist();
+    }
+
+    private void persist() {
+        if (batch == null) {
+            generations.current().catchUp(applied);
+        }
+        generations.current().engine().flush();
+    }
+
+    synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        dropBatch();
+        try {
+            generations.current().compaction().stop();
+            stopExecutor.run();
+            if (!failed) {
+                persist();
+            }
+        } finally {
+            generations.close();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.jangada.kv.index;
+
+import io.jangada.kv.model.Bytes;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All keys and versions of a store at one revision, without values: by key, by lease and in the order of events.
+ *
+ * <p>One thread changes the newest {@linkplain #copy copy}. Once it stops, any number of threads may read that copy.
+ */
+public final class Index {
+    /** The memory of a row, with its reference in the log. */
+    private static final int ROW_BYTES = 68;
+    /** The memory of a key in the trees, without its own bytes. */
+    private static final int KEY_BYTES = 32;
+
+    private static final byte[] FIRST_KEY = {};
+
+    private final RowTree keys;
+    private final RowTree leased;
+    private final RowLog log;
+    private long addedBytes;
+
+    public Index() {
+        this(RowTree.byKey(), RowTree.byLease(), new RowLog(), 0);
+    }
+
+    private Index(RowTree keys, RowTree leased, RowLog log, long addedBytes) {
+        this.keys = keys;
+        this.leased = leased;
+        this.log = log;
+        this.addedBytes = addedBytes;
+    }
+
+    /** Returns an index with the same rows, in constant time. Do not change this one afterwards. */
+    public Index copy() {
+        return new Index(keys.copy(), leased.copy(), log.copy(), addedBytes);
+    }
+
+    public RowLog log() {
+        return log;
+    }
+
+    /** Returns the version of a key at a moment, or null. */
+    public @Nullable Row get(Bytes key, Moment moment) {
+        Row newest = keys.get(key.array());
+        return newest == null ? null : newest.at(moment);
+    }
+
+    /** Returns the number of keys in a range at a moment. */
+    public long count(KeyRange range, Moment moment) {
+        return range.isEmpty() ? 0 : keys.count(range.start().array(), range.after(), moment);
+    }
+
+    /** Returns the versions in a range at a moment. Keys that it has returned may be deleted meanwhile. */
+    public RowCursor versions(KeyRange range, Moment moment) {
+        return inRange(range, new RowCursor.At(moment));
+    }
+
+    /** Returns the newest row of each key in a range that has an event from a moment on. */
+    public RowCursor changedSince(KeyRange range, Moment moment) {
+        return inRange(range, new RowCursor.ChangedSince(moment));
+    }
+
+    private RowCursor inRange(KeyRange range, RowCursor.Selection selection) {
+        byte[] after = range.after();
+        Predicate<Row> afterEnd = row -> after != null && Arrays.compareUnsigned(row.keyBytes(), after) >= 0;
+        return new RowCursor(keys, 0, range.start().array(), afterEnd, selection);
+    }
+
+    /** Returns the current versions that are attached to a lease. Do not change the index meanwhile. */
+    public RowCursor ofLease(long lease) {
+        return new RowCursor(leased, lease, FIRST_KEY, row -> row.lease() != lease, new RowCursor.At(Moment.NOW));
+    }
+
+    /** Returns all current versions with a lease, ordered by lease as an unsigned number, and then by key. */
+    public RowCursor ofAllLeases() {
+        return new RowCursor(leased, 0, FIRST_KEY, row -> false, new RowCursor.At(Moment.NOW));
+    }
+
+    /** Adds the next event. */
+    public void add(Row row) {
+        Row previous = keys.put(row);
+        if (previous != null) {
+            row.follow(previous);
+            if (previous.lease() != 0 && previous.lease() != row.lease()) {
+                leased.remove(previous);
+            }
+        }
+        if (row.lease() != 0) {
+            leased.put(row);
+        }
+        log.append(row);
+        if (!row.isDeletion()) {
+            addedBytes += row.replaced() == null ? bytesOfKey(row.keyBytes().length) : ROW_BYTES;
+        }
+    }
+
+    /**
+     * Returns the memory of all versions that were ever added. Deletions do not count, so that a full store accepts
+     * them: there is at most one for each version.
+     */
+    public long addedBytes() {
+        return addedBytes;
+    }
+
+    /** Returns the part of {@link #addedBytes} that is freed with the version which this event has replaced. */
+    public static long bytesOfReplaced(Row row) {
+        return row.isDeletion() ? bytesOfKey(row.keyBytes().length) : ROW_BYTES;
+    }
+
+    /** Returns the memory of a key with one version. */
+    public static long bytesOfKey(int keyLength) {
+        return ROW_BYTES + KEY_BYTES + (long) keyLength;
+    }
+
+    /** Removes up to {@code maxRows} events before a revision from the log, and the keys that they have deleted. */
+    public void removeBefore(long revision, long maxRows) {
+        long position = log.start();
+        long end = Math.min(log.end(), position + maxRows);
+        for (; position < end && log.get(position).mod() < revision; position++) {
+            Row row = log.get(position);
+            if (row.isDeletion() && keys.get(row.keyBytes()) == row) {
+                keys.remove(row);
+            }
+        }
+        log.removeBefore(position);
+    }
+}

@@ -1,0 +1,79 @@
+package io.jangada.kv.mvcc;
+
+import io.jangada.kv.engine.Batch;
+import io.jangada.kv.engine.Engine;
+import io.jangada.kv.index.Index;
+import io.jangada.kv.index.Moment;
+import io.jangada.kv.index.Row;
+import io.jangada.kv.index.RowLog;
+
+/**
+ * One pass that removes the versions which no read at or after a revision can see. It walks the events up to that
+ * revision, and removes the version that each has replaced. The events of the revision itself stay for watches.
+ */
+final class VersionRemoval {
+    private static final int EVENTS_PER_STEP = 1_000;
+
+    private final Engine engine;
+    private final RowLog log;
+    private final long revision;
+    private final long end;
+    private long position;
+    private long rows;
+    private long dataBytes;
+    private long indexBytes;
+
+    /** @param done the revision of the previous pass */
+    VersionRemoval(Engine engine, RowLog log, long done, long revision) {
+        this.engine = engine;
+        this.log = log;
+        this.revision = revision;
+        this.position = log.find(new Moment(done, 0));
+        this.end = log.find(Moment.after(revision));
+    }
+
+    boolean isDone() {
+        return position >= end;
+    }
+
+    /** Removes some versions in one batch. A deletion never disappears before the version that it has deleted. */
+    void step() {
+        Batch batch = new Batch();
+        for (long last = Math.min(end, position + EVENTS_PER_STEP); position < last; position++) {
+            Row event = log.get(position);
+            Row previous = event.previous();
+            if (previous != null && previous.mod() < revision) {
+                event.unlink();
+                if (!previous.isDeletion()) {
+                    delete(batch, previous);
+                    indexBytes += Index.bytesOfReplaced(event);
+                }
+            }
+            if (event.isDeletion() && event.mod() < revision) {
+                delete(batch, event);
+            }
+        }
+        if (batch.size() > 0) {
+            engine.write(batch);
+        }
+    }
+
+    private void delete(Batch batch, Row row) {
+        RowRecords.delete(batch, row);
+        rows++;
+        dataBytes += row.sizeBytes();
+    }
+
+    long rows() {
+        return rows;
+    }
+
+    /** Returns the size of the removed keys and values. */
+    long dataBytes() {
+        return dataBytes;
+    }
+
+    long indexBytes() {
+        return indexBytes;
+    }
+}
