@@ -72,6 +72,7 @@ class SnapshotFilesTest {
                         .filter(file -> file.name().endsWith(".sst"))
                         .toList();
                 assertThat(tables).isNotEmpty();
+                assertThat(files).noneMatch(StateFile::needsDigest);
                 other.restoreFiles(100, 1, files);
                 for (StateFile table : tables) {
                     Path gathered = table.path().orElseThrow();

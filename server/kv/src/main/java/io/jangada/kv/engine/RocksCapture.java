@@ -63,7 +63,8 @@ final class RocksCapture implements Engine.Capture {
             try {
                 RocksDB.LiveFiles live = db.getLiveFiles(false);
                 for (String name : live.files) {
-                    files.add(StateFile.at(capture(name.substring(1), live.manifestFileSize, gathered)));
+                    files.add(StateFile.at(capture(name.substring(1), live.manifestFileSize, gathered))
+                            .withoutDigest());
                 }
             } finally {
                 db.enableFileDeletions();
