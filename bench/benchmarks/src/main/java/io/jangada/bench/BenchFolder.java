@@ -2,10 +2,17 @@ package io.jangada.bench;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Creates and deletes the temporary folder of a benchmark, on the disk to measure. */
@@ -30,15 +37,25 @@ public final class BenchFolder {
         }
     }
 
-    /** Returns the total size of all files. */
+    /** Returns the total size of all files. Hard links to one file count once. Files may be deleted meanwhile. */
     public static long bytes(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            long sum = 0;
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                sum += Files.size(file);
+        Map<Object, Long> sizes = new HashMap<>();
+        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
+                return FileVisitResult.CONTINUE;
             }
-            return sum;
-        }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException problem) throws IOException {
+                if (problem instanceof NoSuchFileException && !file.equals(folder)) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw problem;
+            }
+        });
+        return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     public static void end(Path folder) {

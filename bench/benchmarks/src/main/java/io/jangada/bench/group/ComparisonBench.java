@@ -1,6 +1,7 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.report.Report;
+import io.jangada.bench.report.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -17,6 +18,15 @@ import picocli.CommandLine.Option;
         description = "Measures how fast three nodes on this machine replicate commands. Each command is durable on a"
                 + " majority of the nodes before its result counts. Needs 4 GiB of disk, or 20 GiB with --compare.")
 public final class ComparisonBench extends ReportCommand {
+    private static final int MAX_KEYS = 5_000_000;
+    private static final int SERVER_HEAP_MEBIBYTES = 512;
+
+    /** A key needs less than 200 bytes in the index of the server, which may use a third of the heap. */
+    private static final long HEAP_BYTES_PER_KEY = 3 * 200;
+
+    /** The heap for the history between two compactions, and for the keys of small puts. */
+    private static final int HISTORY_HEAP_MEBIBYTES = 128;
+
     @Option(
             names = "--compare",
             paramLabel = "NAME",
@@ -29,16 +39,45 @@ public final class ComparisonBench extends ReportCommand {
             names = "--only",
             paramLabel = "PART",
             split = ",",
-            description = "The loads to measure (default: all). For libraries: closed, and open, which includes closed."
-                    + " For servers: put, range, txn.")
-    private Set<Part> parts = EnumSet.allOf(Part.class);
+            description = "The loads to measure (default: all except steady). For libraries: closed, and open, which"
+                    + " includes closed. For servers: put, range, txn; kubernetes, which is update, update-1, get,"
+                    + " get-1, list, page, count, first-page, lease and small-put; and steady.")
+    private Set<Part> selected = EnumSet.noneOf(Part.class);
 
     @Option(
             names = "--server-warm-up",
             paramLabel = "SECONDS",
             defaultValue = "180",
-            description = "Time after which servers are measured again (default: ${DEFAULT-VALUE}).")
+            description = "Load before a server is measured as warm (default: ${DEFAULT-VALUE}).")
     private int serverWarmUpSeconds;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            defaultValue = "20000",
+            description = "Keys for the loads kubernetes and steady (default: ${DEFAULT-VALUE}).")
+    private int keys;
+
+    @Option(
+            names = "--value-bytes",
+            paramLabel = "N",
+            defaultValue = "4096",
+            description = "Size of the values of these keys (default: ${DEFAULT-VALUE}).")
+    private int valueBytes;
+
+    @Option(
+            names = "--steady-seconds",
+            paramLabel = "N",
+            defaultValue = "1800",
+            description = "Duration of the load steady (default: ${DEFAULT-VALUE}).")
+    private int steadySeconds;
+
+    @Option(
+            names = "--compact-seconds",
+            paramLabel = "N",
+            defaultValue = "300",
+            description = "Time between the compactions of the load steady (default: ${DEFAULT-VALUE}).")
+    private int compactSeconds;
 
     private ComparisonBench() {
         super(3, 3);
@@ -55,32 +94,52 @@ public final class ComparisonBench extends ReportCommand {
         int heap = libraryHeapMebibytes();
         int seconds = seconds();
         List<SystemUnderTest> systems = new ArrayList<>();
-        if (parts.contains(Part.CLOSED) || parts.contains(Part.OPEN)) {
-            libraries.forEach(library -> systems.add(new LibraryRun(library, heap, warmUp, parts.contains(Part.OPEN))));
+        if (includes(Part.CLOSED) || includes(Part.OPEN)) {
+            libraries.forEach(library -> systems.add(new LibraryRun(library, heap, warmUp, includes(Part.OPEN))));
         }
         List<EtcdServer> servers = servers();
         systems.addAll(servers);
-        if (systems.isEmpty()) {
+        KubernetesRun kubernetes = kubernetes();
+        List<ServerProgram> programs = programs(kubernetes);
+        if (systems.isEmpty() && programs.isEmpty()) {
             throw invalid("--only has only loads for servers; add --compare etcd");
         }
         if (!servers.isEmpty()) {
             attempt(1, "the warm-up of the client", () -> EtcdServer.warmUpClient(folder()));
         }
         Comparison comparison = new Comparison();
+        KubernetesTables results = new KubernetesTables(kubernetes);
         for (int round = 1; round <= rounds(); round++) {
-            attempt(round, "the limits of the machine", () -> comparison.addLimits(MachineLimits.measure(folder())));
+            if (!systems.isEmpty()) {
+                attempt(
+                        round,
+                        "the limits of the machine",
+                        () -> comparison.addLimits(MachineLimits.measure(folder())));
+            }
             for (SystemUnderTest system : systems) {
                 attempt(round, system.title(), () -> comparison.add(system.title(), system.run(folder(), seconds)));
             }
+            for (ServerProgram program : programs) {
+                attempt(
+                        round,
+                        program.title() + " with the requests of Kubernetes",
+                        () -> results.add(program.title(), kubernetes.run(program, folder())));
+            }
         }
+        List<Table> tables = new ArrayList<>(systems.isEmpty() ? List.of() : comparison.tables());
+        tables.addAll(results.tables());
         String method = "The systems have three nodes and take turns. Libraries warm up for " + warmUp + " s.";
-        return new Report("Comparison", facts(method), comparison.tables(), comparison.charts());
+        return new Report("Comparison", facts(method), tables, comparison.charts());
+    }
+
+    private boolean includes(Part part) {
+        return selected.isEmpty() || selected.contains(part);
     }
 
     private Set<Library> libraries() {
         Set<Library> libraries = new LinkedHashSet<>(List.of(Library.JANGADA));
         for (String name : names) {
-            if (!name.equals(EtcdServer.ETCD)) {
+            if (!name.equals(ServerProgram.ETCD)) {
                 libraries.add(Library.of(name)
                         .orElseThrow(() -> invalid("--compare has the unknown system '" + name
                                 + "'; the known ones are jraft, ratis, microraft and etcd")));
@@ -91,16 +150,51 @@ public final class ComparisonBench extends ReportCommand {
 
     private List<EtcdServer> servers() {
         List<EtcdRequest> requests = Stream.of(EtcdRequest.values())
-                .filter(request -> parts.contains(request.part))
+                .filter(request -> includes(request.part))
                 .toList();
-        if (!names.contains(EtcdServer.ETCD) || requests.isEmpty()) {
+        if (!names.contains(ServerProgram.ETCD) || requests.isEmpty()) {
             return List.of();
         }
-        String jangada = System.getProperty(EtcdServer.JANGADA, "bin/etcd");
         int warmUp = positive("--server-warm-up", serverWarmUpSeconds);
-        String options = heapMebibytes().map(heap -> "-Xmx" + heap + "m").orElse("");
         return List.of(
-                new EtcdServer("jangada server", jangada, warmUp, requests, options),
-                new EtcdServer("etcd", EtcdServer.ETCD, warmUp, requests, ""));
+                new EtcdServer(jangada(0), warmUp, requests), new EtcdServer(ServerProgram.etcd(), warmUp, requests));
+    }
+
+    private KubernetesRun kubernetes() {
+        // Each client of the updates needs its own key.
+        int minKeys = KubernetesLoad.UPDATE.clients;
+        if (keys < minKeys || keys > MAX_KEYS) {
+            throw invalid("--keys is " + keys + "; it must be a number from " + minKeys + " to " + MAX_KEYS);
+        }
+        SteadyState steady = new SteadyState(
+                positive("--steady-seconds", steadySeconds), positive("--compact-seconds", compactSeconds));
+        return new KubernetesRun(
+                Stream.of(KubernetesLoad.values())
+                        .filter(load -> includes(Part.KUBERNETES) || includes(load.part))
+                        .toList(),
+                keys,
+                positive("--value-bytes", valueBytes),
+                positive("--server-warm-up", serverWarmUpSeconds),
+                seconds(),
+                selected.contains(Part.STEADY) ? steady : null);
+    }
+
+    /** Without etcd, the server of Jangada runs alone, but only if {@code --only} selects these loads. */
+    private List<ServerProgram> programs(KubernetesRun run) {
+        if (run.loads().isEmpty() && run.steady() == null) {
+            return List.of();
+        }
+        if (names.contains(ServerProgram.ETCD)) {
+            return List.of(jangada(keys), ServerProgram.etcd());
+        }
+        return selected.isEmpty() ? List.of() : List.of(jangada(keys));
+    }
+
+    /** Returns the server of Jangada with the heap of {@code --heap}, or with enough heap for these keys. */
+    private ServerProgram jangada(int storedKeys) {
+        int needed = HISTORY_HEAP_MEBIBYTES + (int) ((storedKeys * HEAP_BYTES_PER_KEY) >> 20);
+        return ServerProgram.jangada(heapMebibytes()
+                .map(heap -> "-Xmx" + heap + "m")
+                .orElse(needed > SERVER_HEAP_MEBIBYTES ? "-Xmx" + needed + "m" : ""));
     }
 }

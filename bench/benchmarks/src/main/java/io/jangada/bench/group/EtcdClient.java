@@ -34,6 +34,7 @@ final class EtcdClient implements AutoCloseable {
     private final List<Integer> ports;
     private final List<GrpcConnection> members = new CopyOnWriteArrayList<>();
     private final AtomicLong writtenBytes = new AtomicLong();
+    private final Compactions compactions = new Compactions(this::leader);
     private volatile int leader;
 
     /** Connects to the members that listen on these ports of 127.0.0.1. */
@@ -46,11 +47,37 @@ final class EtcdClient implements AutoCloseable {
     CompletableFuture<?> send(EtcdRequest request, int bytes) {
         if (request.writes()) {
             writtenBytes.addAndGet(bytes);
+            compactions.countWrite(bytes, Compactions.NO_WATCH);
         }
-        return request.send(members.get(leader), key(ThreadLocalRandom.current().nextInt(KEYS)), randomValue(bytes));
+        return request.send(leader(), key(ThreadLocalRandom.current().nextInt(KEYS)), randomValue(bytes));
     }
 
-    private static ByteString randomValue(int bytes) {
+    GrpcConnection leader() {
+        return members.get(leader);
+    }
+
+    /** Returns the position of the leader among the ports. */
+    int leaderIndex() {
+        return leader;
+    }
+
+    Compactions compactions() {
+        return compactions;
+    }
+
+    /** Waits for the last compaction and for the followers, so that their work does not count for the next load. */
+    void settle() throws IOException {
+        compactions.await();
+        readAll();
+        findLeader();
+    }
+
+    /** Returns the size of the store, as the leader reports it. */
+    long storeBytes() throws IOException {
+        return status(leader).getDbSize();
+    }
+
+    static ByteString randomValue(int bytes) {
         int from = ThreadLocalRandom.current().nextInt(NOISE.size() - bytes);
         return NOISE.substring(from, from + bytes);
     }
@@ -58,9 +85,7 @@ final class EtcdClient implements AutoCloseable {
     /** Sends the next requests to the current leader. */
     void findLeader() throws IOException {
         for (int member = 0; member < members.size(); member++) {
-            StatusResponse status = StatusResponse.parseFrom(members.get(member)
-                    .call("/etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance())
-                    .join());
+            StatusResponse status = status(member);
             if (status.getLeader() == status.getHeader().getMemberId()) {
                 leader = member;
             }
@@ -105,6 +130,7 @@ final class EtcdClient implements AutoCloseable {
      * @throws IOException if it differs
      */
     void requireEqualMembers() throws IOException {
+        compactions.await();
         PutResponse last = PutResponse.parseFrom(members.get(0)
                 .call(EtcdRequest.PUT_PATH, EtcdRequest.put(key(0), ByteString.EMPTY))
                 .join());
@@ -130,6 +156,12 @@ final class EtcdClient implements AutoCloseable {
         thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
+    private StatusResponse status(int member) throws IOException {
+        return StatusResponse.parseFrom(members.get(member)
+                .call("/etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance())
+                .join());
+    }
+
     private void readAll() {
         RangeRequest request = RangeRequest.newBuilder().setKey(key(0)).build();
         for (GrpcConnection member : members) {
@@ -137,7 +169,7 @@ final class EtcdClient implements AutoCloseable {
         }
     }
 
-    private static ByteString key(int number) {
+    static ByteString key(int number) {
         return ByteString.copyFromUtf8("bench/" + number);
     }
 }

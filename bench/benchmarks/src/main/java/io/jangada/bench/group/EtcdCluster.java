@@ -1,5 +1,6 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.BenchFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,8 +17,10 @@ final class EtcdCluster implements AutoCloseable {
     private final List<Process> members = new ArrayList<>();
     private final EtcdClient client;
     private final List<Integer> clientPorts;
+    private final Path folder;
 
-    private EtcdCluster(List<Integer> clientPorts) {
+    private EtcdCluster(List<Integer> clientPorts, Path folder) {
+        this.folder = folder;
         this.clientPorts = clientPorts;
         client = new EtcdClient(clientPorts);
     }
@@ -29,7 +32,7 @@ final class EtcdCluster implements AutoCloseable {
      */
     static EtcdCluster start(List<String> command, Path folder) throws IOException {
         List<Integer> ports = FreePorts.take(2 * MEMBERS);
-        EtcdCluster cluster = new EtcdCluster(ports.subList(MEMBERS, 2 * MEMBERS));
+        EtcdCluster cluster = new EtcdCluster(ports.subList(MEMBERS, 2 * MEMBERS), folder);
         try {
             List<String> peers = new ArrayList<>();
             for (int member = 0; member < MEMBERS; member++) {
@@ -52,7 +55,7 @@ final class EtcdCluster implements AutoCloseable {
                 process.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
                 cluster.members.add(process.start());
             }
-            cluster.awaitReady(folder);
+            cluster.awaitReady();
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();
@@ -66,6 +69,15 @@ final class EtcdCluster implements AutoCloseable {
 
     Processes processes() {
         return new Processes(members.stream().map(Process::toHandle).toList());
+    }
+
+    /** Returns the size of the largest data folder of a member. */
+    long largestFolderBytes() throws IOException {
+        long largest = 0;
+        for (int member = 0; member < MEMBERS; member++) {
+            largest = Math.max(largest, BenchFolder.bytes(folder.resolve("node-" + member)));
+        }
+        return largest;
     }
 
     /** Returns the bytes that all members have allocated on their heaps. */
@@ -87,7 +99,7 @@ final class EtcdCluster implements AutoCloseable {
         members.forEach(member -> member.onExit().join());
     }
 
-    private void awaitReady(Path folder) throws IOException {
+    private void awaitReady() throws IOException {
         long begin = System.nanoTime();
         while (!client.isReady()) {
             for (int member = 0; member < MEMBERS; member++) {

@@ -3,36 +3,23 @@ package io.jangada.bench.group;
 import io.jangada.bench.BenchFolder;
 import io.jangada.bench.group.Step.Section;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A server with the flags and the API of etcd: etcd itself, or the server of Jangada.
+ * Measures a server with small requests, in its first minute and after a warm-up.
  *
- * @param program the path or the name of the program
  * @param warmUpSeconds the time after the start when everything is measured again
- * @param javaOptions options for the server of Jangada; may be empty
  */
-record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequest> requests, String javaOptions)
-        implements SystemUnderTest {
-    /** The system property with the path of {@code bin/etcd}, set by the start script. */
-    static final String JANGADA = "jangada.bench.server";
-
-    static final String ETCD = "etcd";
-
+record EtcdServer(ServerProgram server, int warmUpSeconds, List<EtcdRequest> requests) implements SystemUnderTest {
     private static final int BYTES = 256;
     private static final int MOST_CLIENTS = 1_024;
 
     /** With this limit for their sum, the first measurements end in the first minute. */
     private static final int MOST_SECONDS = 48;
-
-    /** etcd otherwise stops accepting writes at 2 GiB, which a fast machine reaches. */
-    private static final List<String> FLAGS = List.of("--quota-backend-bytes", "8589934592");
 
     /**
      * Sends all kinds of requests to a cluster of etcd for some seconds. Otherwise, the first measured server would
@@ -40,7 +27,7 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
      */
     static void warmUpClient(Path parent) throws IOException, InterruptedException {
         Path folder = BenchFolder.begin(parent);
-        try (EtcdCluster cluster = EtcdCluster.start(List.of(ETCD), folder)) {
+        try (EtcdCluster cluster = EtcdCluster.start(List.of(ServerProgram.ETCD), folder)) {
             for (EtcdRequest request : EtcdRequest.values()) {
                 load(cluster, request, MOST_CLIENTS, 1);
                 load(cluster, request, 1, 1);
@@ -51,8 +38,13 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
     }
 
     @Override
+    public String title() {
+        return server.title();
+    }
+
+    @Override
     public Trial run(Path parent, int seconds) throws IOException, InterruptedException {
-        String version = version();
+        String settings = server.settings(ServerProgram.QUOTA_BYTES);
         Path folder = BenchFolder.begin(parent);
         Map<Step, Measured> steps = new LinkedHashMap<>();
         Double syncs;
@@ -61,9 +53,7 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
         long writtenBytes;
         try {
             long begin = System.nanoTime();
-            List<String> command = new ArrayList<>(List.of("env", "JANGADA_JAVA_OPTS=" + javaOptions, program));
-            command.addAll(FLAGS);
-            try (EtcdCluster cluster = EtcdCluster.start(command, folder)) {
+            try (EtcdCluster cluster = EtcdCluster.start(server.command(ServerProgram.QUOTA_BYTES), folder)) {
                 cluster.client().createKeys(BYTES);
                 int each = Math.min(seconds, MOST_SECONDS / (3 * requests.size()));
                 measure(cluster, each, false, steps);
@@ -72,16 +62,15 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
                 }
                 measure(cluster, each, true, steps);
                 peakMebibytes = cluster.processes().peakMebibytes();
+                cluster.client().settle();
                 syncs = cluster.processes()
                         .syncsPerCommand(folder.resolve("syncs"), () -> load(cluster, EtcdRequest.PUT, 1, 1));
                 cluster.client().requireEqualMembers();
                 valueBytes = cluster.client().writtenBytes();
                 writtenBytes = cluster.processes().writtenBytes();
             }
-            String settings = (program.equals(ETCD) ? version : "this version") + ", defaults and "
-                    + String.join(" ", FLAGS) + " " + javaOptions;
             return new Trial(
-                    settings.strip(), steps, syncs, peakMebibytes, valueBytes, BenchFolder.bytes(folder), writtenBytes);
+                    settings, steps, syncs, peakMebibytes, valueBytes, BenchFolder.bytes(folder), writtenBytes);
         } finally {
             BenchFolder.end(folder);
         }
@@ -93,6 +82,7 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
         for (EtcdRequest request : requests) {
             // The highest load follows the warm-up directly, so that a server cannot first finish its background work.
             for (int clients : warm ? List.of(MOST_CLIENTS, 64, 1) : List.of(1, 64, MOST_CLIENTS)) {
+                cluster.client().settle();
                 Measured measured = cluster.processes().measure(() -> load(cluster, request, clients, seconds));
                 steps.put(
                         new Step(Section.SERVERS, time, request.title, clients),
@@ -115,22 +105,5 @@ record EtcdServer(String title, String program, int warmUpSeconds, List<EtcdRequ
         cluster.client().findLeader();
         return Load.closed(clients, BYTES, seconds)
                 .run(value -> cluster.client().send(request, BYTES));
-    }
-
-    /** Returns the first line of {@code --version}. For Jangada, this also builds the server if necessary. */
-    private String version() throws IOException, InterruptedException {
-        Process process;
-        try {
-            process = new ProcessBuilder(program, "--version")
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-        } catch (IOException e) {
-            throw new IOException("Cannot start '" + program + "'. Install it, or leave it out of --compare.", e);
-        }
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("'" + program + " --version' has failed");
-        }
-        return output.lines().findFirst().orElse("unknown version");
     }
 }

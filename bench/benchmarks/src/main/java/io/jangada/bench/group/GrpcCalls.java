@@ -1,7 +1,5 @@
 package io.jangada.bench.group;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.MessageLite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -9,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
@@ -17,35 +16,25 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.AsciiString;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP/2 streams of a {@link GrpcConnection}, with flow control. Used only by its event loop. */
 final class GrpcCalls extends Http2FrameAdapter {
-    private static final AsciiString STATUS = AsciiString.cached("grpc-status");
-    private static final byte[] EMPTY = {};
-
-    /** A message starts with a compression flag and its length. */
-    private static final int PREFIX_BYTES = 5;
-
-    /** The receive window of the connection and of each stream. No response is larger. */
+    /** The receive window of the connection and of each stream. */
     private static final int WINDOW_BYTES = 16 << 20;
 
     private final String authority;
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final Map<String, Http2Headers> headersByPath = new HashMap<>();
-    private final Map<Integer, Call> open = new HashMap<>();
-    private final Queue<Call> unsent = new ArrayDeque<>();
+    private final Map<Integer, GrpcCall> open = new HashMap<>();
+    private final Queue<Request> unsent = new ArrayDeque<>();
     private final ByteBuf out = Unpooled.buffer();
 
     /** Is -1 until the settings of the server arrive, so that no stream exceeds an unknown limit. */
@@ -63,15 +52,23 @@ final class GrpcCalls extends Http2FrameAdapter {
         frame(Http2CodecUtil.SETTING_ENTRY_LENGTH, Http2FrameTypes.SETTINGS, 0, 0)
                 .writeShort(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE)
                 .writeInt(WINDOW_BYTES);
-        extendWindow(WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        extendWindow(0, WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
 
-    void add(Call call) {
+    /** Queues an encoded request of a call. */
+    void add(GrpcCall call, byte[] request) {
         if (failure == null) {
-            unsent.add(call);
+            unsent.add(new Request(call, request));
         } else {
             call.result.completeExceptionally(failure);
         }
+    }
+
+    void cancel(GrpcCall call) {
+        if (open.remove(call.stream) != null) {
+            frame(Integer.BYTES, Http2FrameTypes.RST_STREAM, 0, call.stream).writeInt((int) Http2Error.CANCEL.code());
+        }
+        call.fail("the client has closed the stream");
     }
 
     boolean inProgress() {
@@ -81,8 +78,8 @@ final class GrpcCalls extends Http2FrameAdapter {
     /** Fails all current and later calls. */
     void fail(Throwable problem) {
         failure = Objects.requireNonNullElse(failure, problem);
-        List<Call> all = new ArrayList<>(open.values());
-        all.addAll(unsent);
+        List<GrpcCall> all = new ArrayList<>(open.values());
+        unsent.forEach(request -> all.add(request.call));
         open.clear();
         unsent.clear();
         all.forEach(call -> call.result.completeExceptionally(problem));
@@ -101,29 +98,31 @@ final class GrpcCalls extends Http2FrameAdapter {
     }
 
     /** Returns false if the rest of the request must wait. */
-    private boolean send(Call call) throws Http2Exception {
-        if (call.stream == 0) {
+    private boolean send(Request request) throws Http2Exception {
+        GrpcCall call = request.call;
+        if (call.stream == 0 && !call.result.isDone()) {
             if (open.size() >= maxStreams) {
                 return false;
             }
             openStream(call);
         }
-        while (call.sentBytes < call.request.length && !call.result.isDone()) {
-            int rest = call.request.length - call.sentBytes;
-            long window = Math.min(connectionWindow, initialStreamWindow + call.grantedBytes - call.sentBytes);
+        while (request.sentBytes < request.bytes.length && !call.result.isDone()) {
+            int rest = request.bytes.length - request.sentBytes;
+            long window = Math.min(connectionWindow, initialStreamWindow + call.sendCredit);
             if (window <= 0) {
                 return false;
             }
             int bytes = (int) Math.min(window, Math.min(rest, Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE));
-            frame(bytes, Http2FrameTypes.DATA, bytes == rest ? Http2Flags.END_STREAM : 0, call.stream)
-                    .writeBytes(call.request, call.sentBytes, bytes);
-            call.sentBytes += bytes;
+            int flags = bytes == rest && call.isUnary() ? Http2Flags.END_STREAM : 0;
+            frame(bytes, Http2FrameTypes.DATA, flags, call.stream).writeBytes(request.bytes, request.sentBytes, bytes);
+            request.sentBytes += bytes;
+            call.sendCredit -= bytes;
             connectionWindow -= bytes;
         }
         return true;
     }
 
-    private void openStream(Call call) throws Http2Exception {
+    private void openStream(GrpcCall call) throws Http2Exception {
         call.stream = nextStream;
         nextStream += 2;
         open.put(call.stream, call);
@@ -148,21 +147,25 @@ final class GrpcCalls extends Http2FrameAdapter {
         return out.writeMedium(length).writeByte(type).writeByte(flags).writeInt(stream);
     }
 
-    private void extendWindow(int bytes) {
-        frame(Integer.BYTES, Http2FrameTypes.WINDOW_UPDATE, 0, 0).writeInt(bytes);
+    private void extendWindow(int stream, int bytes) {
+        frame(Integer.BYTES, Http2FrameTypes.WINDOW_UPDATE, 0, stream).writeInt(bytes);
     }
 
     @Override
     public int onDataRead(ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean last) {
         int bytes = data.readableBytes();
-        Call call = open.get(stream);
+        GrpcCall call = open.get(stream);
         if (call != null) {
-            call.response = Arrays.copyOf(call.response, call.response.length + bytes);
-            data.readBytes(call.response, call.response.length - bytes, bytes);
+            call.receivedBytes += bytes + padding;
+            if (call.receivedBytes >= WINDOW_BYTES / 2) {
+                extendWindow(stream, call.receivedBytes);
+                call.receivedBytes = 0;
+            }
+            call.read(data);
         }
         receivedBytes += bytes + padding;
         if (receivedBytes >= WINDOW_BYTES / 2) {
-            extendWindow(receivedBytes);
+            extendWindow(0, receivedBytes);
             receivedBytes = 0;
         }
         if (last) {
@@ -174,7 +177,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     @Override
     public void onHeadersRead(
             ChannelHandlerContext context, int stream, Http2Headers headers, int padding, boolean last) {
-        Call call = last ? open.remove(stream) : null;
+        GrpcCall call = last ? open.remove(stream) : null;
         if (call != null) {
             call.end(headers);
         }
@@ -199,7 +202,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     }
 
     private void failStream(int stream, String reason) {
-        Call call = open.remove(stream);
+        GrpcCall call = open.remove(stream);
         if (call != null) {
             call.fail(reason);
         }
@@ -223,11 +226,11 @@ final class GrpcCalls extends Http2FrameAdapter {
 
     @Override
     public void onWindowUpdateRead(ChannelHandlerContext context, int stream, int bytes) {
-        Call call = open.get(stream);
+        GrpcCall call = open.get(stream);
         if (stream == 0) {
             connectionWindow += bytes;
         } else if (call != null) {
-            call.grantedBytes += bytes;
+            call.sendCredit += bytes;
         }
     }
 
@@ -236,41 +239,15 @@ final class GrpcCalls extends Http2FrameAdapter {
         fail(new IOException("the server closes the connection with HTTP/2 error " + code));
     }
 
-    /** A request and its response. */
-    static final class Call {
-        final CompletableFuture<byte[]> result = new CompletableFuture<>();
+    /** A message that is not yet sent completely. */
+    private static final class Request {
+        final GrpcCall call;
+        final byte[] bytes;
+        int sentBytes;
 
-        private final String path;
-        private final byte[] request;
-        private byte[] response = EMPTY;
-        private int stream;
-        private int sentBytes;
-        private long grantedBytes;
-
-        Call(String path, MessageLite message) {
-            this.path = path;
-            int bytes = message.getSerializedSize();
-            request = ByteBuffer.allocate(PREFIX_BYTES + bytes).putInt(1, bytes).array();
-            try {
-                message.writeTo(CodedOutputStream.newInstance(request, PREFIX_BYTES, bytes));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private void end(Http2Headers trailers) {
-            if (!AsciiString.contentEquals(trailers.get(STATUS), "0")) {
-                fail("status " + trailers.get(STATUS) + ", " + trailers.get("grpc-message"));
-            } else if (response.length < PREFIX_BYTES
-                    || ByteBuffer.wrap(response).getInt(1) != response.length - PREFIX_BYTES) {
-                fail("the response is not one complete message");
-            } else {
-                result.complete(Arrays.copyOfRange(response, PREFIX_BYTES, response.length));
-            }
-        }
-
-        private void fail(String reason) {
-            result.completeExceptionally(new IOException(path + " has failed: " + reason));
+        Request(GrpcCall call, byte[] bytes) {
+            this.call = call;
+            this.bytes = bytes;
         }
     }
 }

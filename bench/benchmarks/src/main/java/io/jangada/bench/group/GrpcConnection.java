@@ -1,6 +1,7 @@
 package io.jangada.bench.group;
 
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -19,9 +20,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
- * A connection for unary gRPC calls to a port of 127.0.0.1. Thread-safe.
+ * A connection for gRPC calls to a port of 127.0.0.1. Thread-safe.
  *
  * <p>The client shares the cores with the measured servers, and grpc-java needs as much CPU time as a server. This
  * class uses one thread and writes all calls that follow from one read together. It does not reconnect.
@@ -55,21 +57,40 @@ final class GrpcConnection {
 
     /** Returns the encoded response. The result fails unless the server sends one message and the status OK. */
     CompletableFuture<byte[]> call(String path, MessageLite request) {
-        GrpcCalls.Call call = new GrpcCalls.Call(path, request);
-        if (loop.inEventLoop()) {
-            start(call);
-        } else {
-            loop.execute(() -> start(call));
-        }
+        GrpcCall call = new GrpcCall(path, null);
+        send(call, request);
         return call.result;
+    }
+
+    /** Returns the decoded response. */
+    <T> CompletableFuture<T> call(String path, MessageLite request, Parser<T> parser) {
+        return call(path, request).thenApply(response -> Answers.decode(parser, response));
+    }
+
+    /**
+     * Returns a stream, which opens with its first request.
+     *
+     * @param listener receives each encoded response on the event loop; if it throws, the stream fails
+     */
+    Stream stream(String path, Consumer<byte[]> listener) {
+        return new Stream(new GrpcCall(path, listener));
     }
 
     boolean isOpen() {
         return channel.isOpen();
     }
 
-    private void start(GrpcCalls.Call call) {
-        calls.add(call);
+    private void send(GrpcCall call, MessageLite request) {
+        byte[] encoded = GrpcCall.encode(request);
+        if (loop.inEventLoop()) {
+            add(call, encoded);
+        } else {
+            loop.execute(() -> add(call, encoded));
+        }
+    }
+
+    private void add(GrpcCall call, byte[] request) {
+        calls.add(call, request);
         if (!flushFollows) {
             flushFollows = true;
             loop.execute(this::flush);
@@ -97,6 +118,41 @@ final class GrpcConnection {
     private void fail(Throwable problem) {
         calls.fail(problem);
         channel.close();
+    }
+
+    /** A call with any number of requests and responses. It fails if the server ends it. */
+    final class Stream implements AutoCloseable {
+        private final GrpcCall call;
+
+        private Stream(GrpcCall call) {
+            this.call = call;
+        }
+
+        void send(MessageLite request) {
+            GrpcConnection.this.send(call, request);
+        }
+
+        boolean hasFailed() {
+            return call.result.isDone();
+        }
+
+        void onFailure(Consumer<Throwable> action) {
+            call.result.whenComplete((unused, problem) -> action.accept(problem));
+        }
+
+        /** Waits for a result that the listener completes. Throws the failure of the stream if that comes first. */
+        <T> T await(CompletableFuture<T> result) {
+            onFailure(result::completeExceptionally);
+            return result.join();
+        }
+
+        @Override
+        public void close() {
+            loop.execute(() -> {
+                calls.cancel(call);
+                flush();
+            });
+        }
     }
 
     private final class Input extends ByteToMessageDecoder {

@@ -1,10 +1,31 @@
 package io.jangada.bench.group;
 
+import java.util.Locale;
+
 /** The parts of a comparison that can be selected. */
 enum Part {
     CLOSED,
     OPEN,
     PUT,
     RANGE,
-    TXN
+    TXN,
+    /** Selects each {@link KubernetesLoad}. */
+    KUBERNETES,
+    UPDATE,
+    UPDATE_1,
+    GET,
+    GET_1,
+    LIST,
+    PAGE,
+    COUNT,
+    FIRST_PAGE,
+    LEASE,
+    SMALL_PUT,
+    STEADY;
+
+    /** Returns the name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
 }

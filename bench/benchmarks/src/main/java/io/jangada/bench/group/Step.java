@@ -38,7 +38,8 @@ record Step(Section section, List<Object> labels) {
         static final Section SERVERS = new Section(
                 "Servers",
                 "A client sends requests to the leader through the etcd API, first in the first minute after"
-                        + " the start, and again after some minutes of puts. 100,000 keys have 256 random bytes.",
+                        + " the start, and again after some minutes of puts. 100,000 keys have 256 random bytes. "
+                        + Compactions.RULE,
                 List.of("time", "request", "in progress"));
     }
 }

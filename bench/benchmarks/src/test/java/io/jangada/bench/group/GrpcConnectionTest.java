@@ -8,15 +8,22 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.jangada.etcd.mvcc.Event;
+import io.jangada.etcd.mvcc.KeyValue;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
+import io.jangada.etcd.rpc.WatchCreateRequest;
+import io.jangada.etcd.rpc.WatchGrpc;
+import io.jangada.etcd.rpc.WatchRequest;
+import io.jangada.etcd.rpc.WatchResponse;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +33,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the client against grpc-java, which closes the connection if a client exceeds its limits. */
 final class GrpcConnectionTest {
+    private static final String WATCH = "/etcdserverpb.Watch/Watch";
+
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Server server;
     private final GrpcConnection connection;
@@ -36,6 +45,7 @@ final class GrpcConnectionTest {
                 .maxConcurrentCallsPerConnection(2)
                 .directExecutor()
                 .addService(new Echo())
+                .addService(new StreamEcho())
                 .build()
                 .start();
         connection = new GrpcConnection(thread.next(), server.getPort());
@@ -78,8 +88,72 @@ final class GrpcConnectionTest {
         assertThatThrownBy(put(value)::join).hasCauseInstanceOf(IOException.class);
     }
 
+    @Test
+    void aStreamBeyondItsWindowsReceivesEachResponseInOrder() {
+        List<ByteString> sent = IntStream.range(0, 40)
+                .mapToObj(i -> ByteString.copyFrom(Load.randomBytes(i % 2 == 0 ? 1_000_000 + i : i)))
+                .toList();
+        List<ByteString> received = new ArrayList<>();
+        CompletableFuture<List<ByteString>> all = new CompletableFuture<>();
+
+        try (GrpcConnection.Stream stream = connection.stream(WATCH, message -> {
+            received.add(Answers.decode(WatchResponse.parser(), message)
+                    .getEvents(0)
+                    .getKv()
+                    .getKey());
+            if (received.size() == sent.size()) {
+                all.complete(received);
+            }
+        })) {
+            sent.forEach(key -> stream.send(watch(key)));
+            assertThat(stream.await(all)).isEqualTo(sent);
+        }
+    }
+
+    @Test
+    void aWrongAnswerFailsTheStreamAndClosingItMakesRoomForOtherCalls() {
+        // The server allows two streams.
+        for (int i = 0; i < 3; i++) {
+            try (GrpcConnection.Stream stream = connection.stream(WATCH, message -> Answers.require(false, "test"))) {
+                stream.send(watch(ByteString.EMPTY));
+                assertThatThrownBy(() -> stream.await(new CompletableFuture<>()))
+                        .hasMessageContaining("wrong answer: test");
+            }
+        }
+    }
+
+    private static WatchRequest watch(ByteString key) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
+                .build();
+    }
+
     private CompletableFuture<byte[]> put(ByteString value) {
         return connection.call(EtcdRequest.PUT_PATH, EtcdRequest.put(ByteString.EMPTY, value));
+    }
+
+    private static final class StreamEcho extends WatchGrpc.WatchImplBase {
+        @Override
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(WatchRequest request) {
+                    KeyValue.Builder pair = KeyValue.newBuilder()
+                            .setKey(request.getCreateRequest().getKey());
+                    out.onNext(WatchResponse.newBuilder()
+                            .addEvents(Event.newBuilder().setKv(pair))
+                            .build());
+                }
+
+                @Override
+                public void onError(Throwable problem) {}
+
+                @Override
+                public void onCompleted() {
+                    out.onCompleted();
+                }
+            };
+        }
     }
 
     private static final class Echo extends KVGrpc.KVImplBase {
