@@ -85,7 +85,7 @@ final class EtcdCluster implements AutoCloseable {
         long sum = 0;
         for (int member = 0; member < MEMBERS; member++) {
             Process process = members.get(member);
-            boolean java = process.info().command().orElse("").endsWith("/java");
+            boolean java = ThreadDump.isAvailable(process.toHandle());
             sum += java ? ServerAllocation.ofJava(process.pid()) : ServerAllocation.ofGo(url(clientPorts.get(member)));
         }
         return sum;

@@ -77,8 +77,10 @@ record KubernetesRun(
                 measured.put(load, result);
                 if (load == KubernetesLoad.UPDATE) {
                     long updates = result.result().operations();
-                    leaderThreads = ThreadTimes.of(leader).since(leaderBefore, updates);
-                    followerThreads = ThreadTimes.of(followers).since(followersBefore, updates);
+                    ThreadTimes leaderAfter = ThreadTimes.of(leader);
+                    ThreadTimes followersAfter = ThreadTimes.of(followers);
+                    leaderThreads = leaderAfter.withJavaNames(leader).since(leaderBefore, updates);
+                    followerThreads = followersAfter.withJavaNames(followers).since(followersBefore, updates);
                 }
             }
             cluster.client().settle();

@@ -103,7 +103,7 @@ final class KubernetesTables {
         });
         return new Table(
                 "CPU time of one update by thread",
-                "The load is 'update'. Threads whose names differ only in a final number share a row.",
+                "The load is 'update'. Threads whose names differ only in a number share a row.",
                 List.of("system", "thread", "leader µs", "both followers µs", "sum µs"),
                 rows);
     }

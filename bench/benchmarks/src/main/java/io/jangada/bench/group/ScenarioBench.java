@@ -35,7 +35,8 @@ public final class ScenarioBench extends ReportCommand {
             names = "--size",
             paramLabel = "N",
             defaultValue = "50000000",
-            description = "Entries of the longest log, and keys of the largest store (default: ${DEFAULT-VALUE}).")
+            description = "Entries of the longest log, and keys of the largest store if they fit into the heap"
+                    + " (default: ${DEFAULT-VALUE}).")
     private int size;
 
     private ScenarioBench() {

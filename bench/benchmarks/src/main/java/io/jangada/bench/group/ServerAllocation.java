@@ -6,7 +6,6 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,11 +27,7 @@ final class ServerAllocation {
 
     /** Reads a thread dump, so the server needs no agent or option. Returns 0 if the dump is not available. */
     static long ofJava(long pid) throws IOException {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Process dump = new ProcessBuilder(jcmd, Long.toString(pid), "Thread.print", "-e")
-                .redirectErrorStream(true)
-                .start();
-        return THREAD.matcher(text(dump.getInputStream()))
+        return THREAD.matcher(ThreadDump.of(pid))
                 .results()
                 .mapToLong(thread -> Long.parseLong(thread.group(1)) << (10 * "BKMG".indexOf(thread.group(2))))
                 .sum();

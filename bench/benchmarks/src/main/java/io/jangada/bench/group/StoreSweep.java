@@ -5,6 +5,7 @@ import io.jangada.bench.report.Table;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
@@ -22,11 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class StoreSweep {
     private static final int BATCH = 256;
     private static final int INITIAL_VALUE_BYTES = 16;
+    private static final int PUTS_BETWEEN_COMPACTIONS = 100_000;
+
+    /** The index may use a third of the heap. This covers a key and its share of the history. */
+    private static final int HEAP_BYTES_PER_KEY = 3 * 200;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final int seconds;
     private long index;
     private int keys;
+    private long overwrites;
 
     private StoreSweep(int seconds) {
         this.seconds = seconds;
@@ -35,9 +41,10 @@ final class StoreSweep {
     static Table run(ScenarioSetup setup) throws IOException {
         StoreSweep sweep = new StoreSweep(setup.seconds());
         List<List<@Nullable Object>> rows = new ArrayList<>();
+        int largest = (int) Math.min(setup.size(), Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_KEY);
         Path folder = BenchFolder.begin(setup.parent());
         try {
-            for (int size : List.of(setup.size() / 50, setup.size() / 5, setup.size())) {
+            for (int size : List.of(largest / 50, largest / 5, largest)) {
                 rows.add(sweep.measure(folder, size));
             }
         } finally {
@@ -46,8 +53,9 @@ final class StoreSweep {
         return new Table(
                 "Store size",
                 "One store without log and network is filled in key order with values of 16 bytes. One thread then"
-                        + " reads random keys, and overwrites them with 256 bytes. CPU time includes all threads."
-                        + " The restart opens the closed store and reads a key.",
+                        + " reads random keys, and overwrites them with 256 bytes, with a compaction after 100,000"
+                        + " puts. CPU time includes all threads. The restart opens the closed store and reads a key."
+                        + " The heap of this process limits the number of keys.",
                 List.of(
                         "keys",
                         "reads per second",
@@ -68,7 +76,7 @@ final class StoreSweep {
             store.batchApplied(index, 1);
             store.flush();
             row.addAll(rateAndCpu(number -> read(store, number)));
-            row.addAll(rateAndCpu(number -> put(store, number, LibraryRun.SMALL)));
+            row.addAll(rateAndCpu(number -> overwrite(store, number)));
             store.batchApplied(index, 1);
         }
         long begin = System.nanoTime();
@@ -98,6 +106,18 @@ final class StoreSweep {
             operation.accept(random.nextInt(keys));
         }
         return count;
+    }
+
+    private void overwrite(KeyValueStore store, int number) {
+        put(store, number, LibraryRun.SMALL);
+        if (++overwrites % PUTS_BETWEEN_COMPACTIONS == 0) {
+            store.batchApplied(index, 1);
+            KvResponse response =
+                    store.apply(++index, 1, KvCommands.encode(new CompactRequest(store.revision(), false)));
+            if (!(response instanceof KvResponse.Compact)) {
+                throw new IllegalStateException("a compaction has failed: " + response);
+            }
+        }
     }
 
     private void put(KeyValueStore store, int number, int bytes) {

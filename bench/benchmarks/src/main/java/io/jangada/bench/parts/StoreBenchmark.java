@@ -4,6 +4,7 @@ import io.jangada.bench.BenchFolder;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.PutRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +13,10 @@ import java.util.SplittableRandom;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Overwrites random keys of a store on disk. The result does not include the background threads of RocksDB. */
+/**
+ * Overwrites random keys of a store on disk, and compacts its history, which would otherwise fill the heap. The result
+ * does not include background threads.
+ */
 public class StoreBenchmark extends PartBenchmark {
     private static final int KEYS = 100_000;
 
@@ -39,6 +43,10 @@ public class StoreBenchmark extends PartBenchmark {
             store.apply(++index, 1, KvCommands.encode(new PutRequest(key, Bytes.wrap(value), 0, false, false, false)));
         }
         store.batchApplied(index, 1);
+        if (store.revision() - store.compactRevision() >= KEYS) {
+            store.apply(++index, 1, KvCommands.encode(new CompactRequest(store.revision(), false)));
+            store.batchApplied(index, 1);
+        }
     }
 
     @TearDown

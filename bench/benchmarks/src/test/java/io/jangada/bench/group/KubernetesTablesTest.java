@@ -3,7 +3,6 @@ package io.jangada.bench.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.bench.report.Table;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +49,9 @@ final class KubernetesTablesTest {
 
     @Test
     void threadsOfAPoolShareTheirRow() {
-        ThreadTimes before = new ThreadTimes(Map.of(Path.of("1"), usage("pool (a)-1", 5)));
+        ThreadTimes before = new ThreadTimes(Map.of(1L, usage("pool (a)-1", 5)));
         ThreadTimes after =
-                new ThreadTimes(Map.of(Path.of("1"), usage("pool (a)-1", 7), Path.of("2"), usage("pool (a)-12", 3)));
+                new ThreadTimes(Map.of(1L, usage("pool (a)-1", 7), 2L, usage("pool-241975c0ffee (a)-12", 3)));
 
         assertThat(after.since(before, 1_000)).isEqualTo(Map.of("pool (a)", 60.0));
     }
