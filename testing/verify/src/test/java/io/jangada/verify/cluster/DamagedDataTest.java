@@ -146,12 +146,13 @@ final class DamagedDataTest {
     }
 
     /**
-     * Damages all tables of the store and all files of the snapshots. They can share files by hard links, so each file
-     * is damaged only once.
+     * Damages all data files of the store and of the snapshots. They can share files by hard links, so each file is
+     * damaged only once.
      */
     private void damageTablesAndSnapshots(int node, Path store) throws IOException {
         Set<Object> damaged = new HashSet<>();
         List<Path> all = new ArrayList<>(files(store, ".sst"));
+        all.addAll(files(store, ".blob"));
         assertThat(all).anyMatch(table -> table.toFile().length() > 50_000);
         try (Stream<Path> parts = Files.list(folder.resolve("n" + (node + 1)).resolve("raft"))) {
             parts.filter(path -> path.toString().endsWith(".part")).forEach(all::add);
