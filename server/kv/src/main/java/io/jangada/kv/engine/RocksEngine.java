@@ -28,12 +28,7 @@ public final class RocksEngine implements Engine {
         this.reclaim = new RocksReclaim(database, folder);
     }
 
-    /**
-     * Returns 0.
-     *
-     * @deprecated stores use no direct memory
-     */
-    @Deprecated
+    /** Returns how much direct memory all stores on disk use, whatever the limit of the JVM: none. */
     public static long directMemoryBytes(long limitBytes) {
         return 0;
     }

@@ -1,31 +1,24 @@
 package io.jangada.kv.engine;
 
 import java.io.IOException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
-import org.rocksdb.util.Environment;
 
 /**
  * Loads the native library of RocksDB, which is a 15 MB file in a jar.
  *
  * <p>Operating systems load libraries only from files, so the library is extracted first. The copy is deleted right
- * after loading: the process keeps it mapped, and no file remains, however the process ends. Only {@link #preload}
- * keeps it.
+ * after loading: the process keeps it mapped, and no file remains, however the process ends.
  */
 final class RocksLibrary {
     /** The environment variable that RocksDB itself uses for this folder. */
     private static final String FOLDER_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
     private static boolean loaded;
-
-    static {
-        GlibcDetection.report();
-    }
 
     private RocksLibrary() {}
 
@@ -44,24 +37,9 @@ final class RocksLibrary {
                 + " to a folder that this user may write to and that is not mounted noexec");
     }
 
-    /** Loads the library from a copy that stays for later processes, if possible. */
-    static synchronized void preload() {
-        if (loaded) {
-            return;
-        }
-        try {
-            URL library = RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb"));
-            if (library != null) {
-                // RocksDB expects another name in a folder than in its jar.
-                String name = Environment.getJniLibraryFileName("rocksdbjni");
-                Path folder = LibraryCache.folderWith(
-                        library, name, candidates(List.of()).get(0));
-                RocksDB.loadLibrary(List.of(folder.toAbsolutePath().toString()));
-                loaded = true;
-            }
-        } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
-            List<String> unused = tryLoad(List.of());
-        }
+    /** Loads the library if a folder outside any store allows that. */
+    static void preload() {
+        tryLoad(List.of());
     }
 
     /** Returns the problem of each folder; an empty list if the library is loaded. */

@@ -1,0 +1,4 @@
+@NullMarked
+package io.jangada.kv.index;
+
+import org.jspecify.annotations.NullMarked;
