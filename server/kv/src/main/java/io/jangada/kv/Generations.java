@@ -10,7 +10,6 @@ import io.jangada.kv.mvcc.Views;
 import io.jangada.kv.mvcc.WatchGrace;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +22,7 @@ final class Generations {
     private final StoreThreads threads;
     private final DiskPressure diskPressure;
     private final WatchGrace grace;
-    private final AtomicBoolean damaged = new AtomicBoolean();
-    private volatile Consumer<EngineException> whenDamaged = failure -> {};
+    private final CompletableFuture<EngineException> damage = new CompletableFuture<>();
     private final StoreFormat format = new StoreFormat();
     private volatile Generation current;
     private CompletableFuture<Void> replacedEnginesClosed = CompletableFuture.completedFuture(null);
@@ -46,7 +44,7 @@ final class Generations {
         Engine converted = engine;
         try {
             converted = Conversion.ifNeeded(engine);
-            Views views = new Views(converted, this::reportDamage);
+            Views views = new Views(converted, damage::complete);
             if (views.usesFiles()) {
                 format.useFiles();
             }
@@ -62,13 +60,7 @@ final class Generations {
     }
 
     void whenDamaged(Consumer<EngineException> action) {
-        whenDamaged = action;
-    }
-
-    private void reportDamage(EngineException failure) {
-        if (!damaged.getAndSet(true)) {
-            whenDamaged.accept(failure);
-        }
+        damage.thenAccept(action);
     }
 
     long indexBytes() {

@@ -352,7 +352,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         return generations.indexBytes();
     }
 
-    /** Sets an action that runs once when a read finds damaged data, on the thread of that read. */
+    /** Runs an action on the thread of the first read that finds damaged data, or at once if one has. */
     public void whenDamaged(Consumer<EngineException> action) {
         generations.whenDamaged(action);
     }

@@ -6,12 +6,15 @@ import io.jangada.server.api.OpenStreams;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
 import io.jangada.server.config.TlsSettings;
+import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientEventLoops;
 import io.jangada.server.net.ClientTls;
 import io.jangada.server.net.GrpcServices;
 import io.jangada.server.net.HttpAddress;
 import io.jangada.server.net.HttpServer;
+import io.jangada.server.net.Routes;
 import io.jangada.server.net.ServerError;
+import io.jangada.server.net.UnavailableRoutes;
 import io.jangada.server.observe.MetricSources;
 import io.jangada.transport.PeerTls;
 import io.netty.channel.EventLoopGroup;
@@ -32,22 +35,18 @@ public final class ClientPort implements AutoCloseable {
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private final HttpServer server;
-    private final GrpcServices services;
     private final EventLoopGroup eventLoops;
-    private final OpenStreams streams;
+    private final @Nullable Calls calls;
     private final @Nullable ClientTls tls;
 
-    private ClientPort(
-            HttpServer server,
-            GrpcServices services,
-            EventLoopGroup eventLoops,
-            OpenStreams streams,
-            @Nullable ClientTls tls) {
+    /** The services of a port that accepts calls, and their long calls. */
+    private record Calls(GrpcServices services, OpenStreams streams) {}
+
+    private ClientPort(HttpServer server, EventLoopGroup eventLoops, @Nullable Calls calls, @Nullable ClientTls tls) {
         this.tls = tls;
         this.server = server;
-        this.services = services;
         this.eventLoops = eventLoops;
-        this.streams = streams;
+        this.calls = calls;
     }
 
     /**
@@ -60,18 +59,33 @@ public final class ClientPort implements AutoCloseable {
         Duration leaderPatience = Duration.ofNanos(3 * backend.timing().electionTimeoutMaxNanos());
         OpenStreams streams = new OpenStreams(backend.watch(), leaderPatience);
         GrpcServices services = new GrpcServices(new ApiServices(backend, streams), ApiServices.limits(backend));
-        ClientTls tls = urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(tlsSettings, urls) : null;
+        ClientTls tls = tlsFor(urls, tlsSettings);
         ClientRoutes routes =
                 new ClientRoutes(backend, services, MetricSources.of(backend.node(), expiries(tls, peerTls)));
+        return listen(urls, tls, routes, backend.budget(), new Calls(services, streams));
+    }
+
+    /** Listens as {@link #open} does, but rejects all calls with this error. */
+    static ClientPort openUnavailable(ServerError reason, List<HttpUrl> urls, TlsSettings tlsSettings) {
+        return listen(
+                urls, tlsFor(urls, tlsSettings), new UnavailableRoutes(reason), ClientBudget.ofThisMachine(), null);
+    }
+
+    private static @Nullable ClientTls tlsFor(List<HttpUrl> urls, TlsSettings settings) {
+        return urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(settings, urls) : null;
+    }
+
+    private static ClientPort listen(
+            List<HttpUrl> urls, @Nullable ClientTls tls, Routes routes, ClientBudget budget, @Nullable Calls calls) {
         List<HttpAddress> addresses = urls.stream()
                 .map(url -> new HttpAddress(
                         new InetSocketAddress(url.bareHost(), url.port()),
-                        tls == null || !url.secure() ? null : pipeline -> tls.addTo(pipeline, backend.budget())))
+                        tls == null || !url.secure() ? null : pipeline -> tls.addTo(pipeline, budget)))
                 .toList();
         EventLoopGroup eventLoops = new ClientEventLoops(eventLoopCount(), "jangada-client");
         try {
-            HttpServer server = HttpServer.start(eventLoops, addresses, routes, backend.budget());
-            return new ClientPort(server, services, eventLoops, streams, tls);
+            HttpServer server = HttpServer.start(eventLoops, addresses, routes, budget);
+            return new ClientPort(server, eventLoops, calls, tls);
         } catch (Throwable e) {
             eventLoops.shutdownGracefully();
             if (tls != null) {
@@ -107,7 +121,9 @@ public final class ClientPort implements AutoCloseable {
 
     /** Ends all watches and other long calls. Their clients can continue with another member. */
     void endStreams() {
-        streams.endCurrent();
+        if (calls != null) {
+            calls.streams().endCurrent();
+        }
     }
 
     /** Rejects new calls, gives those in progress two seconds to end, and closes all connections. */
@@ -119,8 +135,10 @@ public final class ClientPort implements AutoCloseable {
     /** Like {@link #close()}, with this time for the calls in progress. */
     public void close(Duration grace) {
         server.stopListening();
-        services.stop(ServerError.STOPPED.status());
-        streams.endAll();
+        if (calls != null) {
+            calls.services().stop(ServerError.STOPPED.status());
+            calls.streams().endAll();
+        }
         try {
             server.awaitResponses(grace);
         } catch (InterruptedException e) {

@@ -1,5 +1,7 @@
 package io.jangada.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
 import io.jangada.kv.KeyValueStore;
@@ -15,6 +17,7 @@ import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.DivergenceCheck;
 import io.jangada.server.cluster.FormatUpgrade;
@@ -35,22 +38,23 @@ import io.jangada.server.data.ServerData;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.PortCheck;
+import io.jangada.server.net.ServerError;
 import io.jangada.server.observe.StatusLog;
-import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One running server: store, node and client port. {@link #close} closes its parts in reverse order: first the client
- * port, then the node, the store and the data folder.
+ * port, then the node, the store and the data folder. If the store is damaged, {@link DamageRepair} replaces all parts
+ * but the data folder.
  */
 public final class JangadaServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JangadaServer.class);
@@ -60,18 +64,24 @@ public final class JangadaServer implements AutoCloseable {
 
     private final ServerConfig config;
     private final ServerEvents events;
+    private final ServerData data;
+    private final DamageRepair repair;
     private final Deque<Part> parts = new ArrayDeque<>();
     private final AtomicBoolean disowned = new AtomicBoolean();
-    private final ClientBudget budget = ClientBudget.ofThisMachine();
-    private int clientPort;
+    private final AtomicBoolean served = new AtomicBoolean();
+    private volatile ClientBudget budget = ClientBudget.ofThisMachine();
+    private @Nullable NodeFactory nodes;
+    private volatile int clientPort;
     private boolean closed;
 
     /** A started part that must be closed. */
     private record Part(String name, AutoCloseable closing) {}
 
-    private JangadaServer(ServerConfig config, ServerEvents events) {
+    private JangadaServer(ServerConfig config, ServerEvents events, ServerData data) {
         this.config = config;
         this.events = events;
+        this.data = data;
+        this.repair = new DamageRepair(this, data);
     }
 
     /**
@@ -82,7 +92,7 @@ public final class JangadaServer implements AutoCloseable {
     public static JangadaServer start(ServerConfig config, ServerEvents events) {
         checkPorts(config.listenClientUrls(), "--listen-client-urls");
         checkPorts(List.of(config.listenPeerUrl()), "--listen-peer-urls");
-        return new JangadaServer(config, events).start(() -> new DataOnDisk(config), null);
+        return new JangadaServer(config, events, new DataOnDisk(config)).start(null);
     }
 
     /** Starts a server as {@link #start(ServerConfig, ServerEvents)} does, but inside another program. */
@@ -90,16 +100,14 @@ public final class JangadaServer implements AutoCloseable {
         if (config.listenClientUrls().get(0).port() != 0) {
             checkPorts(config.listenClientUrls(), "port(…)");
         }
-        Supplier<ServerData> data =
-                embedding.inMemory() ? () -> new DataInMemory(config) : () -> new DataOnDisk(config);
-        return new JangadaServer(config, events).start(data, embedding);
+        ServerData data = embedding.inMemory() ? new DataInMemory(config) : new DataOnDisk(config);
+        return new JangadaServer(config, events, data).start(embedding);
     }
 
-    private JangadaServer start(Supplier<ServerData> source, @Nullable Embedding embedding) {
-        ServerData data = source.get();
+    private synchronized JangadaServer start(@Nullable Embedding embedding) {
         opened("data folder", data);
         try {
-            startParts(data, embedding);
+            startParts(embedding);
             return this;
         } catch (Throwable e) {
             close();
@@ -118,7 +126,7 @@ public final class JangadaServer implements AutoCloseable {
         }
     }
 
-    private void startParts(ServerData data, @Nullable Embedding embedding) throws IOException {
+    private void startParts(@Nullable Embedding embedding) throws IOException {
         LocalNetwork network = embedding == null ? null : embedding.network();
         Identity identity = data.identity();
         LOG.info(
@@ -130,23 +138,37 @@ public final class JangadaServer implements AutoCloseable {
                 network == null ? config.listenPeerUrl() : "in this JVM",
                 data.place());
         warnOfPlainText();
-        PeerTls peerTls = NodeFactory.peerTls(config.security().peers());
-        NodeFactory.Started started =
-                new NodeFactory(config, data, identity, network, peerTls).start(why -> disowned(why, data));
-        KeyValueStore store = started.store();
-        RaftNode<KvResponse> node = started.node();
-        opened("store", store);
-        opened("node", node);
-        DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(node, store);
-        ClusterView clusterView = new ClusterView(
-                identity.cluster(), identity.self(), () -> node.status().raft().membership());
-        node.onStatusChange(new StatusLog(clusterView, events)::changed);
+        nodes = new NodeFactory(
+                config,
+                data,
+                identity,
+                network,
+                NodeFactory.peerTls(config.security().peers()));
+        NodeFactory.Started started = startNode();
         if (embedding != null) {
             embedding.libraries().await();
         }
-        Backend backend = backend(node, store, clusterView);
+        serve(backend(started));
+    }
+
+    private NodeFactory.Started startNode() throws IOException {
+        NodeFactory.Started started = requireNonNull(nodes).start(this::disowned);
+        opened("store", started.store());
+        opened("node", started.node());
+        return started;
+    }
+
+    /** Opens the client port and starts the periodic jobs, which end with the port. */
+    private void serve(Backend backend) {
+        KeyValueStore store = backend.store();
+        RaftNode<KvResponse> node = backend.node();
+        ClusterView clusterView = backend.clusterView();
+        DiskSpaceReclaimer reclaimer = DiskSpaceReclaimer.begin(node, store);
         ClientPort port = ClientPort.open(
-                backend, config.listenClientUrls(), config.security().clients(), peerTls);
+                backend,
+                listenUrls(),
+                config.security().clients(),
+                requireNonNull(nodes).tls());
         opened(CLIENT_PORT, port);
         clientPort = port.number();
         List<HttpUrl> clientUrls = config.advertiseClientUrls().stream()
@@ -156,21 +178,82 @@ public final class JangadaServer implements AutoCloseable {
         LeaseExpiry.begin(backend, port.timer());
         new AutoCompaction(node, store, backend.requests(), port.timer(), config.history()).begin();
         new TokenUpkeep(backend.access().tokens(), backend.requests(), port.timer()).begin();
-        new RemovalWatch(node, identity.self(), events, port.timer()).begin();
+        new RemovalWatch(node, clusterView.self(), events, port.timer()).begin();
         MemberAddress described = new MemberAddress(
-                config.name(), List.of(config.advertisePeerUrl()), clientUrls, ClusterFeatures.OWN_LEVEL);
+                config.name(),
+                List.of(config.advertisePeerUrl()),
+                clientUrls,
+                ClusterFeatures.OWN_LEVEL,
+                KeyValueStore.maxIndexBytes());
         MemberAnnouncement description =
                 new MemberAnnouncement(clusterView, backend.membership(), port.timer(), described);
         AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
         DivergenceCheck divergence =
                 new DivergenceCheck(backend, port.timer(), backend.readPool().wholeStore());
         announceServing(backend.requests(), clusterView, port, () -> {
-            events.serving();
+            if (!served.getAndSet(true)) {
+                events.serving();
+            }
             alarms.begin();
             new FormatUpgrade(backend.store(), clusterView.features()).begin(port.timer());
             divergence.begin();
             description.begin();
         });
+        repair.watch(backend);
+    }
+
+    /** Returns the URLs to listen on. After a repair, they have the port that the system chose at the start. */
+    private List<HttpUrl> listenUrls() {
+        List<HttpUrl> urls = new ArrayList<>(config.listenClientUrls());
+        HttpUrl first = urls.get(0);
+        if (first.port() == 0) {
+            urls.set(0, new HttpUrl(first.secure(), first.host(), clientPort));
+        }
+        return urls;
+    }
+
+    /**
+     * Restarts the node with a new store, and rejects all calls until {@link #resume}. Returns null if the server
+     * stops.
+     */
+    synchronized @Nullable Backend replaceStore(String damage) throws IOException {
+        if (repair.isStopped()) {
+            return null;
+        }
+        closePort();
+        ClientPort port = ClientPort.openUnavailable(
+                ServerError.REPAIRING, listenUrls(), config.security().clients());
+        try {
+            closeAllBut(1);
+            data.reportDamage(damage);
+            // The tokens and logins of the closed parts are still charged to the previous budget.
+            budget = ClientBudget.ofThisMachine();
+            Backend backend = backend(startNode());
+            new RemovalWatch(backend.node(), backend.clusterView().self(), events, port.timer()).begin();
+            return backend;
+        } finally {
+            opened(CLIENT_PORT, port);
+        }
+    }
+
+    /** Accepts calls again after a repair. */
+    synchronized void resume(Backend backend) {
+        if (!repair.isStopped()) {
+            LOG.info("the store is repaired and up to date");
+            closePort();
+            serve(backend);
+        }
+    }
+
+    /** Stops the server, because its store cannot be repaired. */
+    void failRepair(Throwable cause) {
+        if (cause instanceof StartException) {
+            LOG.error("member {} stops: {}", config.name(), cause.getMessage());
+        } else {
+            LOG.error("member {} stops: it cannot repair its store. Fix the cause, and start it", config.name(), cause);
+        }
+        close();
+        events.failed(cause);
     }
 
     private void warnOfPlainText() {
@@ -190,7 +273,7 @@ public final class JangadaServer implements AutoCloseable {
         }
     }
 
-    private void disowned(String why, ServerData data) {
+    private void disowned(String why) {
         if (!disowned.getAndSet(true)) {
             LOG.error(
                     "member {} stops: the other members reject it, because its data folder {} is not the one that it"
@@ -213,7 +296,13 @@ public final class JangadaServer implements AutoCloseable {
         return budget;
     }
 
-    private Backend backend(RaftNode<KvResponse> node, KeyValueStore store, ClusterView clusterView) {
+    private Backend backend(NodeFactory.Started started) {
+        KeyValueStore store = started.store();
+        RaftNode<KvResponse> node = started.node();
+        Identity identity = requireNonNull(nodes).identity();
+        ClusterView clusterView = new ClusterView(
+                identity.cluster(), identity.self(), () -> node.status().raft().membership());
+        node.onStatusChange(new StatusLog(clusterView, events)::changed);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests =
                 new ClusterRequests<>(node, watch, config.limits().maxPendingRequests());
@@ -225,6 +314,7 @@ public final class JangadaServer implements AutoCloseable {
                 store,
                 clusterView,
                 watch,
+                DamageWatch.begin(node, store),
                 requests,
                 new MembershipRequests(node, watch),
                 readPool,
@@ -272,14 +362,24 @@ public final class JangadaServer implements AutoCloseable {
         }
         closed = true;
         LOG.info("stopping");
-        while (!parts.isEmpty()) {
+        repair.stop();
+        closeAllBut(0);
+        LOG.info("stopped");
+    }
+
+    private void closeAllBut(int oldest) {
+        while (parts.size() > oldest) {
             close(parts.pop());
         }
-        LOG.info("stopped");
     }
 
     /** Closes only the client port. The node continues, because calls in progress at other members can need it. */
     public synchronized void stopServing() {
+        repair.stop();
+        closePort();
+    }
+
+    private void closePort() {
         Part last = parts.peek();
         if (last != null && last.name().equals(CLIENT_PORT)) {
             close(parts.pop());

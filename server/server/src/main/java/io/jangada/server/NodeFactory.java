@@ -10,6 +10,7 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.config.PeerTlsSettings;
@@ -47,11 +48,8 @@ record NodeFactory(
         try {
             return start(data.openStore(identity), whenDisowned);
         } catch (RuntimeException e) {
-            KeyValueStore other = data.replaceDamagedStore(identity, e);
-            if (other == null) {
-                throw e;
-            }
-            return start(other, whenDisowned);
+            data.reportDamage(DamageWatch.damageOf(e).orElseThrow(() -> e));
+            return start(data.openStore(identity), whenDisowned);
         }
     }
 

@@ -14,6 +14,7 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
@@ -47,6 +48,7 @@ public final class TestMember implements AutoCloseable {
                 new ClusterView(
                         new ClusterId(5), members[0], () -> node.status().raft().membership()),
                 watch,
+                new DamageWatch(),
                 new ClusterRequests<>(node, watch, 100),
                 new MembershipRequests(node, watch),
                 new ReadPool(1, 1),

@@ -12,7 +12,7 @@ final class JavaCommand {
 
     /** Three nodes share one machine, so heaps are small. */
     private static final List<String> MEMORY =
-            List.of("-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=192m", "-XX:+ExitOnOutOfMemoryError");
+            List.of("-Xms64m", "-Xmx256m", "-XX:MaxDirectMemorySize=128m", "-XX:+ExitOnOutOfMemoryError");
 
     private JavaCommand() {}
 

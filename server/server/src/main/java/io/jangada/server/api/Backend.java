@@ -7,6 +7,7 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.LocalMember;
 import io.jangada.server.cluster.MembershipRequests;
@@ -19,6 +20,7 @@ public record Backend(
         KeyValueStore store,
         ClusterView clusterView,
         LeaderWatch watch,
+        DamageWatch damage,
         ClusterRequests<KvResponse> requests,
         MembershipRequests membership,
         ReadPool readPool,

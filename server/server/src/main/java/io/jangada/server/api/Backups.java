@@ -76,11 +76,8 @@ final class Backups {
         } catch (ClientGoneException e) {
             LOG.info("backup canceled: {}", e.getMessage());
             blobs.end(Status.CANCELLED.withDescription(e.getMessage()));
-        } catch (ServerException e) {
-            blobs.end(e.error().status());
         } catch (Throwable e) {
-            LOG.error("backup failed", e);
-            blobs.end(Status.INTERNAL.withDescription("etcdserver: backup: " + e));
+            blobs.end(GrpcErrors.statusOf("backup", e));
         } finally {
             free.release();
         }

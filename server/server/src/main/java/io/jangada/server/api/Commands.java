@@ -20,6 +20,7 @@ import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.time.Duration;
@@ -32,6 +33,7 @@ final class Commands {
     private final KeyValueStore store;
     private final AccessControl access;
     private final ClusterRequests<KvResponse> requests;
+    private final IndexQuota quota;
     private final ClusterFeatures features;
     private final ActiveAlarms alarms;
     private final Duration timeout;
@@ -43,6 +45,7 @@ final class Commands {
         this.store = backend.store();
         this.access = backend.access();
         this.requests = backend.requests();
+        this.quota = new IndexQuota(backend);
         this.features = backend.clusterView().features();
         this.alarms = backend.alarms();
         this.timeout = backend.limits().requestTimeout();
@@ -129,12 +132,13 @@ final class Commands {
      */
     CompletableFuture<KvResponse> submit(KvRequest request, long deadlineNanos, ScheduledExecutorService timer) {
         if (alarms.isAnyRaised() && TxnRequests.puts(request.content()) && alarms.isQuotaExceeded()) {
-            return CompletableFuture.failedFuture(new ServerException(ServerError.NO_SPACE));
+            ServerError error = alarms.isIndexFull() ? ServerError.INDEX_FULL : ServerError.NO_SPACE;
+            return CompletableFuture.failedFuture(new ServerException(error));
         }
         byte[] command = KvCommands.encode(request);
         return command.length > maxRequestBytes
                 ? CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE))
-                : requests.propose(command, deadlineNanos, timer);
+                : quota.propose(request, command, deadlineNanos, timer);
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */

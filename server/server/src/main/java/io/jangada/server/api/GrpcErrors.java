@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.kv.model.KvException;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
@@ -61,6 +62,9 @@ final class GrpcErrors {
         }
         if (failure instanceof UnknownEnumValueException unknown) {
             return Status.INVALID_ARGUMENT.withDescription(unknown.getMessage());
+        }
+        if (DamageWatch.damageOf(failure).isPresent()) {
+            return ServerError.DAMAGED.status();
         }
         LOG.error("{} failed with an unexpected error", call, failure);
         if (failure instanceof OutOfMemoryError) {

@@ -8,20 +8,23 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.LeaderWatch;
 
 /**
  * The standard health service of gRPC. As in etcd, the only service name is the empty one, for the whole server. Its
- * status is {@code SERVING} while this member runs, knows a leader and has a vote.
+ * status is {@code SERVING} while this member runs, knows a leader, has a vote and has found no damage.
  */
 final class HealthService extends HealthGrpc.HealthImplBase {
     private final LeaderWatch leader;
     private final ClusterView clusterView;
+    private final DamageWatch damage;
     private final OpenStreams streams;
 
     HealthService(Backend backend, OpenStreams streams) {
         this.leader = backend.watch();
         this.clusterView = backend.clusterView();
+        this.damage = backend.damage();
         this.streams = streams;
     }
 
@@ -48,7 +51,11 @@ final class HealthService extends HealthGrpc.HealthImplBase {
         if (!service.isEmpty()) {
             return ServingStatus.SERVICE_UNKNOWN;
         }
-        return leader.leaderKnown() && !clusterView.isLearner() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        return leader.leaderKnown()
+                        && !clusterView.isLearner()
+                        && damage.found().isEmpty()
+                ? ServingStatus.SERVING
+                : ServingStatus.NOT_SERVING;
     }
 
     private static HealthCheckResponse response(ServingStatus status) {

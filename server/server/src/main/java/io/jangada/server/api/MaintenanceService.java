@@ -28,6 +28,7 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.StoreHashes;
 import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
@@ -55,6 +56,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ActiveAlarms alarms;
     private final AlarmCalls alarmCalls;
     private final long quotaBytes;
+    private final DamageWatch damage;
 
     MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
         this.node = backend.node();
@@ -68,6 +70,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.reads = new StoreReads(backend.readPool());
         this.alarms = backend.alarms();
         this.alarmCalls = new AlarmCalls(store, alarms, commands, backend.access());
+        this.damage = backend.damage();
         this.quotaBytes = backend.limits().quotaBytes();
     }
 
@@ -217,7 +220,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 .setIsLearner(clusterView.isLearner())
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setDbSizeQuota(quotaBytes)
-                .addAllErrors(MemberProblems.of(status, alarms.all()))
+                .addAllErrors(MemberProblems.of(status, alarms.all(), damage))
                 .build();
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.server.api;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.model.DiskStall;
 import io.jangada.kv.model.Alarm;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.net.ServerError;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +14,13 @@ final class MemberProblems {
 
     private MemberProblems() {}
 
-    static List<String> of(NodeStatus status, List<Alarm> alarms) {
+    static List<String> of(NodeStatus status, List<Alarm> alarms, DamageWatch damage) {
         List<String> problems = new ArrayList<>();
         if (status.raft().leader().isNone()) {
             problems.add(ServerError.NO_LEADER.text());
         }
         alarms.forEach(alarm -> problems.add(textOf(alarm)));
+        damage.found().ifPresent(problems::add);
         DiskStall stall = status.disk().stall();
         if (stall.isThere()) {
             problems.add("the disk has not responded for " + stall.forNanos() / NANOS_PER_MILLISECOND + " ms; "

@@ -57,6 +57,11 @@ public final class ActiveAlarms {
         return store.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.NOSPACE);
     }
 
+    /** Returns whether a member has raised NOSPACE because its index fills its memory. */
+    public boolean isIndexFull() {
+        return store.alarms().stream().anyMatch(AlarmUpkeep::isOfIndex);
+    }
+
     private boolean isRaised(long member, Alarm.Type type) {
         return store.alarms().stream().anyMatch(alarm -> alarm.member() == member && alarm.type() == type);
     }

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * Checks once per second whether an alarm must be raised or disarmed.
  *
  * <ul>
- *   <li>Each member raises NOSPACE when its store exceeds the quota, and disarms it when there is space again.
+ *   <li>Each member raises NOSPACE when its store exceeds the quota or its index fills its memory, and disarms it when
+ *       there is space again.
  *   <li>The leader disarms the alarms of removed members.
  *   <li>A member with corrupt data ends its watches and transfers its leadership, because a leader sends its data to
  *       new members.
@@ -32,6 +33,7 @@ public final class AlarmUpkeep {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final String INDEX_DETAIL = "the index of keys has ";
 
     private final RaftNode<?> node;
     private final KeyValueStore store;
@@ -115,13 +117,27 @@ public final class AlarmUpkeep {
         List<Alarm> raised = store.alarms().stream()
                 .filter(alarm -> alarm.member() == self && alarm.type() == Alarm.Type.NOSPACE)
                 .toList();
-        if (isExceeded && raised.isEmpty()) {
+        long indexBytes = store.indexBytes();
+        boolean indexIsFull = indexBytes >= KeyValueStore.maxIndexBytes();
+        if (!raised.isEmpty()) {
+            raised.stream()
+                    .filter(alarm -> isOfServer(alarm) && !(isOfIndex(alarm) ? indexIsFull : isExceeded))
+                    .forEach(alarm -> change(false, alarm));
+        } else if (indexIsFull) {
+            String detail = INDEX_DETAIL + indexBytes + " bytes of memory, and the limit is a third of the heap, "
+                    + KeyValueStore.maxIndexBytes()
+                    + ". Delete keys and compact, or raise the heap (-Xmx in JANGADA_JAVA_OPTS)";
+            change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
+        } else if (isExceeded) {
             String detail = "the store has " + used + " bytes, more than --quota-backend-bytes " + quotaBytes
                     + ". Delete keys and compact, or raise the quota";
             change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
-        } else if (!isExceeded) {
-            raised.stream().filter(AlarmUpkeep::isOfServer).forEach(alarm -> change(false, alarm));
         }
+    }
+
+    /** Returns whether the alarm was raised because the index of a member fills its memory. */
+    static boolean isOfIndex(Alarm alarm) {
+        return alarm.type() == Alarm.Type.NOSPACE && alarm.detail().startsWith(INDEX_DETAIL);
     }
 
     /** Proposes a change, which the next check repeats if it fails. */

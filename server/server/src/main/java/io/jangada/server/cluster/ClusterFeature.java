@@ -4,8 +4,8 @@ package io.jangada.server.cluster;
  * A command or file format that not every version of the server can read. {@link ClusterFeatures} reports whether all
  * members can, and describes how to add a feature.
  *
- * <p>Commit cb6540c has none of these features, and commit 0cdd3750 has all up to level 3. The levels are stored in
- * memberships, so they never change.
+ * <p>Commit cb6540c has none of these features, and commit 0cdd3750 has level 3. The levels are stored in memberships,
+ * so they never change.
  */
 public enum ClusterFeature {
     /** The commands that grant, renew and revoke leases. */
@@ -16,8 +16,8 @@ public enum ClusterFeature {
     STATE_MARKS(1),
     /** The commands for users, roles and permissions. */
     USERS(2),
-    /** Store files with the history in periods. Snapshots bring these files to other members. */
-    HISTORY_PERIODS(3);
+    /** Snapshots that consist of the files of the store, in which values are ordered by revision. */
+    SNAPSHOT_FILES(4);
 
     private final int level;
 

@@ -7,6 +7,7 @@ import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,15 @@ public final class ClusterRequests<R> {
      */
     public CompletableFuture<R> propose(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
         return admit(() -> proposeUnlessLagging(command), deadlineNanos, timer);
+    }
+
+    /** Replicates a command. The guard runs or rejects each attempt. */
+    CompletableFuture<R> propose(
+            byte[] command,
+            Function<Supplier<CompletableFuture<R>>, CompletableFuture<R>> guard,
+            long deadlineNanos,
+            ScheduledExecutorService timer) {
+        return admit(() -> guard.apply(() -> proposeUnlessLagging(command)), deadlineNanos, timer);
     }
 
     private CompletableFuture<R> proposeUnlessLagging(byte[] command) {

@@ -4,7 +4,7 @@ import io.jangada.kv.KeyValueStore;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** Changes the store to the newest format when all members can read it: snapshots bring its files to them. */
+/** Lets snapshots consist of the files of the store when all members can read them. Until then, they are streams. */
 public final class FormatUpgrade {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -23,7 +23,7 @@ public final class FormatUpgrade {
     }
 
     private void check() {
-        if (!done && features.isAvailable(ClusterFeature.HISTORY_PERIODS)) {
+        if (!done && features.isAvailable(ClusterFeature.SNAPSHOT_FILES)) {
             store.format().useFiles();
             done = true;
         }

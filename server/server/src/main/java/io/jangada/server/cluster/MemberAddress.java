@@ -25,8 +25,11 @@ import java.util.StringJoiner;
  * @param clientUrls the addresses for clients; empty until the member has announced them
  * @param level the {@linkplain ClusterFeatures features} of the member; 0 if it was not started yet or runs commit
  *     cb6540c
+ * @param maxIndexBytes the memory that the member has for {@linkplain IndexQuota the index}; 0 if it has announced no
+ *     limit
  */
-public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level) {
+public record MemberAddress(
+        String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level, long maxIndexBytes) {
     private static final String NAME = "name";
     private static final String PEERS = "peers";
     private static final String SECURE_PEERS = "secure-peers";
@@ -35,6 +38,7 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
     private static final String SECURE_CLIENTS = "secure-clients";
 
     private static final String LEVEL = "level";
+    private static final String MAX_INDEX_BYTES = "max-index-bytes";
 
     public MemberAddress {
         peerUrls = List.copyOf(peerUrls);
@@ -54,7 +58,12 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
 
     /** Creates the description of a member that has not announced its level. */
     public MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls) {
-        this(name, peerUrls, clientUrls, 0);
+        this(name, peerUrls, clientUrls, 0, 0);
+    }
+
+    /** Returns this description with other addresses for members. */
+    public MemberAddress withPeerUrls(List<HttpUrl> urls) {
+        return new MemberAddress(name, urls, clientUrls, level, maxIndexBytes);
     }
 
     /** Returns the stored text. */
@@ -75,6 +84,9 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
         append(text, SECURE_CLIENTS, select(clientUrls, true));
         if (level > 0) {
             text.append(' ').append(LEVEL).append('=').append(level);
+        }
+        if (maxIndexBytes > 0) {
+            text.append(' ').append(MAX_INDEX_BYTES).append('=').append(maxIndexBytes);
         }
         return text.toString();
     }
@@ -109,7 +121,8 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
                 fields.getOrDefault(NAME, ""),
                 urls(fields.getOrDefault(SECURE_PEERS, fields.getOrDefault(PEERS, ""))),
                 clients,
-                level(fields.getOrDefault(LEVEL, "0")));
+                (int) number(fields, LEVEL, 9),
+                number(fields, MAX_INDEX_BYTES, 18));
     }
 
     /** Parses the text; empty if it has another format, because the membership was created by another program. */
@@ -121,11 +134,12 @@ public record MemberAddress(String name, List<HttpUrl> peerUrls, List<HttpUrl> c
         }
     }
 
-    private static int level(String text) {
-        if (!text.matches("\\d{1,9}")) {
-            throw new IllegalArgumentException("the level '" + text + "' of a member is not a number");
+    private static long number(Map<String, String> fields, String field, int maxDigits) {
+        String text = fields.getOrDefault(field, "0");
+        if (!text.matches("\\d+") || text.length() > maxDigits) {
+            throw new IllegalArgumentException("the " + field + " '" + text + "' of a member is not a number");
         }
-        return Integer.parseInt(text);
+        return Long.parseLong(text);
     }
 
     private static List<HttpUrl> urls(String text) {

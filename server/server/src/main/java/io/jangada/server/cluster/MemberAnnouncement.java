@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces this member's name, client URLs and level to the cluster with a membership change, unless the membership
- * already contains them. Retries with increasing pauses until this succeeds, and checks again from time to time: older
- * members remove the level when they change the address of a member.
+ * Announces this member's name, client URLs, level and memory for the index to the cluster with a membership change,
+ * unless the membership already contains them. Retries with increasing pauses until this succeeds, and checks again
+ * from time to time: older members remove the level when they change the address of a member.
  */
 public final class MemberAnnouncement {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAnnouncement.class);
@@ -74,6 +74,7 @@ public final class MemberAnnouncement {
         return known.name().equals(wanted.name())
                 && known.clientUrls().equals(wanted.clientUrls())
                 && known.level() == wanted.level()
+                && known.maxIndexBytes() == wanted.maxIndexBytes()
                 && known.peerUrls().equals(peerUrls(now));
     }
 
@@ -89,9 +90,7 @@ public final class MemberAnnouncement {
     private MembershipChange plan(MembershipAt now) {
         NodeId self = clusterView.self();
         List<HttpUrl> peerUrls = peerUrls(now.membership());
-        MemberAddress address = peerUrls.isEmpty()
-                ? wanted
-                : new MemberAddress(wanted.name(), peerUrls, wanted.clientUrls(), wanted.level());
+        MemberAddress address = peerUrls.isEmpty() ? wanted : wanted.withPeerUrls(peerUrls);
         return MemberChanges.describe(now.membership(), self, address);
     }
 

@@ -87,7 +87,10 @@ public final class MemberChanges {
         requireMember(now, id);
         requireFree(now, id, peerUrls);
         Member known = Member.of(id, now);
-        return describe(now, id, new MemberAddress(known.name(), peerUrls, known.clientUrls(), known.level()));
+        return describe(
+                now,
+                id,
+                new MemberAddress(known.name(), peerUrls, known.clientUrls(), known.level(), known.maxIndexBytes()));
     }
 
     /** Replaces the description of a member. Its priority and its incarnation stay. */

@@ -118,7 +118,8 @@ final class RetryingRequest<T> {
             return overloaded.limit() == OverloadedException.Limit.WORK;
         }
         if (failure instanceof ServerException known) {
-            return known.limit() == Limit.APPLY_LAG;
+            return known.error() == ServerError.TOO_MANY_REQUESTS
+                    && (known.limit() == Limit.APPLY_LAG || known.limit() == Limit.INDEX_MEMORY);
         }
         if (failure instanceof ChangeRefusedException change) {
             return change.reason() == ChangeRefusal.INDEX_MISMATCH || MembershipErrors.isPassing(change.reason());

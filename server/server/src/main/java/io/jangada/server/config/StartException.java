@@ -37,7 +37,7 @@ public final class StartException extends RuntimeException {
         if (failure instanceof OutOfMemoryError) {
             return "Java has too little memory or too few threads (" + failure.getMessage()
                     + "). Raise the limits of this user or container, or set a larger heap in JANGADA_JAVA_OPTS, such"
-                    + " as -Xmx1g";
+                    + " as -Xmx2g";
         }
         if (failure instanceof LinkageError) {
             Throwable cause = failure.getCause();

@@ -4,7 +4,7 @@ import io.jangada.Jangada;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
-import org.jspecify.annotations.Nullable;
+import java.io.IOException;
 
 /** The data of a server that keeps it in memory. Each start is the first one. */
 public record DataInMemory(ServerConfig config) implements ServerData {
@@ -25,8 +25,13 @@ public record DataInMemory(ServerConfig config) implements ServerData {
     }
 
     @Override
-    public @Nullable KeyValueStore replaceDamagedStore(Identity identity, RuntimeException failure) {
-        return null;
+    public void reportDamage(String damage) throws IOException {
+        throw new IOException(damage + ". A server in memory cannot be repaired. Start a new one");
+    }
+
+    @Override
+    public boolean canRebuild(long index) {
+        return false;
     }
 
     @Override

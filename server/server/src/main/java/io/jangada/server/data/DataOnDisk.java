@@ -2,10 +2,10 @@ package io.jangada.server.data;
 
 import io.jangada.Jangada;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /** The data of a server in its data folder. */
 public final class DataOnDisk implements ServerData {
@@ -34,8 +34,13 @@ public final class DataOnDisk implements ServerData {
     }
 
     @Override
-    public @Nullable KeyValueStore replaceDamagedStore(Identity identity, RuntimeException failure) throws IOException {
-        return new StoreRepair(folder, identity).replaceDamaged(failure);
+    public void reportDamage(String damage) throws IOException {
+        StoreDamage.report(folder.store(), damage);
+    }
+
+    @Override
+    public boolean canRebuild(long index) {
+        return StoreRepair.canRebuild(folder, index);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /** The data of one server: its identity, its store and its log. Close it after the store and the node. */
 public interface ServerData extends AutoCloseable {
@@ -23,12 +22,11 @@ public interface ServerData extends AutoCloseable {
     /** Opens the store of the server with this identity. */
     KeyValueStore openStore(Identity identity) throws IOException;
 
-    /**
-     * Opens a new store if the node could not start because the store was damaged; otherwise returns null. Close the
-     * damaged store first.
-     */
-    @Nullable
-    KeyValueStore replaceDamagedStore(Identity identity, RuntimeException failure) throws IOException;
+    /** Records that the store is damaged, so that {@link #openStore} replaces it. Close the store first. */
+    void reportDamage(String damage) throws IOException;
+
+    /** Returns whether the snapshots and the log are intact up to this entry. The node may be running. */
+    boolean canRebuild(long index);
 
     /** Sets where the node keeps its log and its snapshots. */
     void placeLog(Jangada<?> node);

@@ -1,23 +1,24 @@
 package io.jangada.server.data;
 
-import io.jangada.api.DamagedStateException;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.DamagedStoreException;
-import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.ForcedMembership;
 import io.jangada.storage.LogInspection;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.ForwardingDisk;
+import io.jangada.storage.disk.RealDisk;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,24 +56,24 @@ final class StoreRepair {
         }
     }
 
-    /**
-     * Opens a new store if the node could not start because the store was damaged; otherwise returns null. Close the
-     * damaged store first.
-     */
-    @Nullable
-    KeyValueStore replaceDamaged(RuntimeException failure) throws IOException {
-        if (!isDamage(failure)) {
-            return null;
+    /** Returns whether the snapshots and the log are intact up to this entry. The node may be running. */
+    static boolean canRebuild(DataFolder folder, long index) {
+        if (!Files.isDirectory(folder.log())) {
+            return false;
         }
-        StoreDamage.report(folder.store(), String.valueOf(failure.getMessage()));
-        return open();
-    }
-
-    private static boolean isDamage(@Nullable Throwable failure) {
-        return failure != null
-                && (failure instanceof DamagedStateException
-                        || (failure instanceof EngineException engine && engine.damage() != null)
-                        || isDamage(failure.getCause()));
+        try {
+            Disk unlocked = new ForwardingDisk(RealDisk.open(folder.log())) {
+                /** The lock of the data folder already excludes other servers. */
+                @Override
+                public Closeable lockUnchanged(String name) {
+                    return () -> {};
+                }
+            };
+            return ForcedMembership.describe(unlocked).lastIndex() >= index;
+        } catch (IOException e) {
+            LOG.warn("cannot rebuild the state from the log in {}: {}", folder.log(), e.getMessage());
+            return false;
+        }
     }
 
     /**
@@ -81,13 +82,8 @@ final class StoreRepair {
      * @throws StartException if there is no other copy of it
      */
     private String source(DamagedStoreException damage) throws IOException {
-        if (Files.isDirectory(folder.log())) {
-            try {
-                ForcedMembership.describe(folder.log());
-                return "its own snapshot and log";
-            } catch (IOException e) {
-                LOG.warn("cannot rebuild the state from the log in {}: {}", folder.log(), e.getMessage());
-            }
+        if (canRebuild(folder, 0)) {
+            return "its own snapshot and log";
         }
         if (hasOtherVoters()) {
             return "a snapshot of the leader";

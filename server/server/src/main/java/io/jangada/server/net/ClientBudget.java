@@ -92,10 +92,12 @@ public final class ClientBudget {
         }
     }
 
-    /** Returns half of the heap of this JVM, or less if there is less direct memory for network buffers. */
+    /**
+     * Returns a third of the heap of this JVM, or less if there is less direct memory for network buffers. Another
+     * third is for the index of the store.
+     */
     public static ClientBudget ofThisMachine() {
-        long directBytes = PlatformDependent.maxDirectMemory();
-        return new ClientBudget(Math.min(Runtime.getRuntime().maxMemory() / 2, directBytes));
+        return new ClientBudget(Math.min(Runtime.getRuntime().maxMemory() / 3, PlatformDependent.maxDirectMemory()));
     }
 
     /** Sets the timer, which must run each task after {@link #TICK_MILLIS}. */

@@ -17,6 +17,7 @@ public enum Limit {
     MEMORY_WAIT(10, "no memory became free in time; send less at once, or raise the heap"),
     STALLED_CLIENT(1, "the client sends or reads too slowly while other calls wait for memory"),
     PENDING_REQUESTS("--max-pending-requests requests are in progress"),
+    INDEX_MEMORY("the index of keys fills its memory; delete keys and compact, or raise the heap of all members"),
     APPLY_LAG(5_000, "this member has too many committed entries to apply"),
     LOG_QUEUE("too many commands or reads wait for the cluster"),
     DISK_SPACE("the disk or --quota-backend-bytes is full"),

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 public enum ServerError {
     NO_LEADER(Status.Code.UNAVAILABLE, "etcdserver: no leader"),
     STOPPED(Status.Code.UNAVAILABLE, "etcdserver: server stopped"),
+    DAMAGED(Status.Code.UNAVAILABLE, "etcdserver: the store of this member is damaged. Use another member"),
+    REPAIRING(
+            Status.Code.UNAVAILABLE,
+            "etcdserver: this member is repairing its damaged store. Use another member, or repeat later"),
     TIMED_OUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out"),
     LEADER_FAILED(Status.Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to previous leader failure"),
     REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
@@ -20,6 +24,10 @@ public enum ServerError {
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: mvcc: database space exceeded: deleted data needs space until the next compaction. Delete a"
                     + " smaller range, compact, and repeat"),
+    INDEX_FULL(
+            Status.Code.RESOURCE_EXHAUSTED,
+            "etcdserver: mvcc: database space exceeded: the index of keys fills its memory, a third of the smallest"
+                    + " heap of all members. Delete keys and compact, or raise the heap (-Xmx in JANGADA_JAVA_OPTS)"),
     CANNOT_DEFRAGMENT(
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: the disk of this member has too little free space to rewrite the store; free some, or compact,"
@@ -93,6 +101,7 @@ public enum ServerError {
         return switch (this) {
             case REQUEST_TOO_LARGE -> Limit.REQUEST_BYTES;
             case NO_SPACE, NO_SPACE_TO_DELETE -> Limit.DISK_SPACE;
+            case INDEX_FULL -> Limit.INDEX_MEMORY;
             case TOO_MANY_FAILED_LOGINS -> Limit.LOGINS;
             default -> null;
         };

@@ -6,6 +6,7 @@ import io.jangada.kv.model.Alarm;
 import io.jangada.server.api.Backend;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
+import io.jangada.server.net.ServerError;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,6 +35,9 @@ final class HealthEndpoint {
         }
         if (status.health() == NodeStatus.Health.CLOSED) {
             return CompletableFuture.completedFuture(unhealthy("NODE CLOSED"));
+        }
+        if (backend.damage().found().isPresent()) {
+            return CompletableFuture.completedFuture(unhealthy(ServerError.DAMAGED.text()));
         }
         List<String> excluded = exchange.parameters("exclude");
         if (!excluded.contains("NOSPACE")

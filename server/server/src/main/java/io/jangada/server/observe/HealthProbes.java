@@ -4,6 +4,7 @@ import io.jangada.core.model.Damage;
 import io.jangada.server.api.Backend;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
+import io.jangada.server.net.ServerError;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +98,9 @@ final class HealthProbes {
     private CompletableFuture<?> dataIsComplete() {
         if (backend.alarms().isCorrupt()) {
             return failed("alarm CORRUPT");
+        }
+        if (backend.damage().found().isPresent()) {
+            return failed(ServerError.DAMAGED.text());
         }
         Damage damage = backend.node().status().raft().damage();
         return damage.hasGap()

@@ -7,6 +7,7 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.server.api.Backend;
+import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.Limit;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -82,6 +83,12 @@ final class ServerMetrics {
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
                 "Estimated bytes of the store of this member without deleted data",
                 () -> backend.store().sizeInUseBytes());
+        gauge("jangada_index_memory_bytes", "Bytes of the heap that the index of keys uses", () -> backend.store()
+                .indexBytes());
+        gauge(
+                "jangada_index_memory_limit_bytes",
+                "Size of the index at which puts are rejected: the smallest limit of all members",
+                new IndexQuota(backend)::limitBytes);
         // `etcdctl check datascale` fails without this metric.
         if (ResidentMemory.isKnown()) {
             gauge("process_resident_memory_bytes", "Physical memory that this process uses", ResidentMemory::bytes);

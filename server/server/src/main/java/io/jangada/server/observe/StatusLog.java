@@ -3,6 +3,7 @@ package io.jangada.server.observe;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.model.NodeId;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.ServerEvents;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +61,8 @@ public final class StatusLog {
     }
 
     private void reportFailure(NodeStatus status) {
-        if (failed) {
+        // The server repairs a damaged store, and reports a failure only if it cannot.
+        if (failed || DamageWatch.damageOf(status.failure()).isPresent()) {
             return;
         }
         failed = true;

@@ -16,6 +16,7 @@ import io.jangada.server.auth.Tokens;
 import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
@@ -72,6 +73,7 @@ public final class TestPort implements AutoCloseable {
                 store,
                 clusterView,
                 watch,
+                new DamageWatch(),
                 requests,
                 new MembershipRequests(node, watch),
                 readPool,

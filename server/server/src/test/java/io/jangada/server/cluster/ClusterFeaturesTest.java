@@ -1,8 +1,8 @@
 package io.jangada.server.cluster;
 
 import static io.jangada.server.cluster.ClusterFeature.ALARMS;
-import static io.jangada.server.cluster.ClusterFeature.HISTORY_PERIODS;
 import static io.jangada.server.cluster.ClusterFeature.LEASES;
+import static io.jangada.server.cluster.ClusterFeature.SNAPSHOT_FILES;
 import static io.jangada.server.cluster.ClusterFeature.STATE_MARKS;
 import static io.jangada.server.cluster.ClusterFeature.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -68,7 +68,9 @@ class ClusterFeaturesTest {
         setMembers(7, "level=2");
         assertThat(available()).containsExactly(LEASES, ALARMS, STATE_MARKS, USERS);
         setMembers(7, "level=3");
-        assertThat(available()).containsExactly(LEASES, ALARMS, STATE_MARKS, USERS, HISTORY_PERIODS);
+        assertThat(available()).containsExactly(LEASES, ALARMS, STATE_MARKS, USERS);
+        setMembers(7, "level=4");
+        assertThat(available()).containsExactly(LEASES, ALARMS, STATE_MARKS, USERS, SNAPSHOT_FILES);
         setMembers(7, "level=" + (ClusterFeatures.OWN_LEVEL + 1));
         assertThat(available()).containsExactly(ClusterFeature.values());
     }

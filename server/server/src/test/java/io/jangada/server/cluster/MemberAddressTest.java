@@ -76,6 +76,6 @@ class MemberAddressTest {
     void aMemberOfAnotherProgramHasNoNameAndNoUrls() {
         NodeId id = NodeId.of(7);
         Membership foreign = Membership.ofVoters(Map.of(id, MemberInfo.at("10.0.0.1:7000")));
-        assertThat(Member.of(id, foreign)).isEqualTo(new Member(id, "", List.of(), List.of(), false, 0));
+        assertThat(Member.of(id, foreign)).isEqualTo(new Member(id, "", List.of(), List.of(), false, 0, 0));
     }
 }

@@ -24,6 +24,7 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
@@ -121,6 +122,7 @@ abstract class ClientPortTarget implements FuzzTarget {
                         .raft()
                         .membership()),
                 watch,
+                new DamageWatch(),
                 new ClusterRequests<>(node, watch, 1_000),
                 new MembershipRequests(node, watch),
                 readPool,

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fills a server that has 512 MiB of heap, the default, with more data than fits into that memory. */
+/** Fills a server that has 512 MiB of heap with more data than fits into that memory. */
 final class LargeStoreTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -40,7 +40,7 @@ final class OverloadTest {
     private static final Duration WARM_UP = Duration.ofSeconds(10);
     private static final long PAUSE_NANOS = 5_000_000;
 
-    /** 512 MiB of heap, 384 MiB of direct memory, and the memory that the JVM and RocksDB use themselves. */
+    /** At most 1 GiB of heap, 256 MiB of direct memory, and the memory that the JVM and RocksDB use themselves. */
     private static final long MAX_MEMORY_KIB = 1_400 << 10;
 
     private static final RangeRequest EVERYTHING = RangeRequest.newBuilder()

@@ -1,0 +1,131 @@
+package io.jangada.server.cluster;
+
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.model.Membership;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.LeaseGrantRequest;
+import io.jangada.kv.model.PutRequest;
+import io.jangada.kv.model.TxnRequest;
+import io.jangada.server.net.Limit;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Proposes the commands of clients so that the index of the store fits into the memory of every member. Thread-safe.
+ *
+ * <ul>
+ *   <li>A member cannot refuse a committed command. So the limit is the smallest one that any member has
+ *       {@linkplain MemberAddress#maxIndexBytes announced}, also if that member is down or lags.
+ *   <li>While the index is at the limit, commands that add to it are rejected.
+ *   <li>Commands that this member has proposed but not applied may add a sixteenth of the limit. Further ones wait.
+ * </ul>
+ */
+public final class IndexQuota {
+    /** An upper bound for the memory of a key or a lease, without the bytes of the key. */
+    private static final long ENTRY_BYTES = 192;
+
+    private static final int SHARE_IN_PROGRESS = 16;
+
+    private final LocalMember member;
+
+    /** The growth of the index by commands that are proposed but not applied. */
+    private final AtomicLong reservedBytes = new AtomicLong();
+
+    /** The part of the reserved bytes whose commands have an unknown outcome. They can still be applied. */
+    private final AtomicLong unknownBytes = new AtomicLong();
+
+    private volatile KnownLimit known = new KnownLimit(Membership.NONE, KeyValueStore.maxIndexBytes());
+
+    /** The limit of a membership, whose addresses are too expensive to parse for each command. */
+    private record KnownLimit(Membership members, long bytes) {}
+
+    public IndexQuota(LocalMember member) {
+        this.member = member;
+    }
+
+    /** Returns the smallest limit of this member and the others, in bytes. */
+    public long limitBytes() {
+        Membership members = member.clusterView().currentMembership();
+        KnownLimit limit = known;
+        if (!limit.members().equals(members)) {
+            long smallest = members.members().stream()
+                    .filter(id -> !id.equals(member.clusterView().self()))
+                    .mapToLong(id -> Member.of(id, members).maxIndexBytes())
+                    .filter(bytes -> bytes > 0)
+                    .reduce(KeyValueStore.maxIndexBytes(), Math::min);
+            limit = new KnownLimit(members, smallest);
+            known = limit;
+        }
+        return limit.bytes();
+    }
+
+    /** Replicates the command of this request, as {@link ClusterRequests#propose} does. */
+    public CompletableFuture<KvResponse> propose(
+            KvRequest request, byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
+        long bytes = growthOf(request.content());
+        return bytes == 0
+                ? member.requests().propose(command, deadlineNanos, timer)
+                : member.requests().propose(command, attempt -> reserve(bytes, attempt), deadlineNanos, timer);
+    }
+
+    /** Returns by how many bytes the request can grow the index at most. */
+    private static long growthOf(KvRequest request) {
+        if (request instanceof PutRequest put) {
+            return ENTRY_BYTES + put.key().length();
+        }
+        if (request instanceof TxnRequest txn) {
+            return Math.max(growthOf(txn.success()), growthOf(txn.failure()));
+        }
+        return request instanceof LeaseGrantRequest ? ENTRY_BYTES : 0;
+    }
+
+    private static long growthOf(List<KvRequest> branch) {
+        long bytes = 0;
+        for (KvRequest step : branch) {
+            bytes += growthOf(step);
+        }
+        return bytes;
+    }
+
+    private CompletableFuture<KvResponse> reserve(long bytes, Supplier<CompletableFuture<KvResponse>> attempt) {
+        long limit = limitBytes();
+        if (member.store().indexBytes() >= limit) {
+            return CompletableFuture.failedFuture(new ServerException(ServerError.INDEX_FULL));
+        }
+        if (reservedBytes.getAndAdd(bytes) > limit / SHARE_IN_PROGRESS) {
+            reservedBytes.addAndGet(-bytes);
+            settleUnknownOutcomes();
+            return CompletableFuture.failedFuture(new ServerException(Limit.INDEX_MEMORY));
+        }
+        return attempt.get().whenComplete((response, failure) -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (cause instanceof OutcomeUnknownException) {
+                unknownBytes.addAndGet(bytes);
+            } else {
+                reservedBytes.addAndGet(-bytes);
+            }
+        });
+    }
+
+    /** After a read barrier, the index of this member includes those of the commands that were committed. */
+    private void settleUnknownOutcomes() {
+        long bytes = unknownBytes.getAndSet(0);
+        if (bytes > 0) {
+            member.node().readBarrier().whenComplete((index, failure) -> {
+                if (failure == null) {
+                    reservedBytes.addAndGet(-bytes);
+                } else {
+                    unknownBytes.addAndGet(bytes);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.jangada.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.CompactRequest;
+import io.jangada.kv.model.DeleteRangeRequest;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.LeaseGrantRequest;
+import io.jangada.kv.model.PutRequest;
+import io.jangada.kv.model.TxnRequest;
+import io.jangada.server.TestMember;
+import io.jangada.server.net.ServerError;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests which commands a member proposes while another member has little memory for its index. */
+class IndexQuotaTest {
+    private static final NodeId SELF = NodeId.of(1);
+    private static final NodeId OTHER = NodeId.of(2);
+    private static final Duration PATIENT = Duration.ofMinutes(1);
+    private static final Duration HASTY = Duration.ofMillis(50);
+    private static final int LIMIT = 8 << 20;
+
+    /** The length of a key that takes more than the share of the commands in progress. */
+    private static final int LONG = LIMIT / 10;
+
+    private final TestMember member = new TestMember(0, SELF, OTHER);
+    private final IndexQuota quota = new IndexQuota(member.backend());
+
+    @BeforeEach
+    void announce() {
+        announce("max-index-bytes=" + LIMIT);
+    }
+
+    private void announce(String field) {
+        member.node()
+                .become(Membership.ofVoters(Map.of(
+                        SELF, MemberInfo.at("peers=http://a:1 max-index-bytes=1"),
+                        OTHER, MemberInfo.at("peers=http://b:1 " + field))));
+    }
+
+    @AfterEach
+    void close() {
+        member.close();
+    }
+
+    @Test
+    void theLimitIsTheSmallestOfTheOwnHeapAndTheAnnouncementsOfOthers() {
+        assertThat(quota.limitBytes()).isEqualTo(LIMIT);
+        announce("level=3");
+        assertThat(quota.limitBytes()).isEqualTo(KeyValueStore.maxIndexBytes());
+        announce("max-index-bytes=" + (KeyValueStore.maxIndexBytes() + 1));
+        assertThat(quota.limitBytes()).isEqualTo(KeyValueStore.maxIndexBytes());
+    }
+
+    @Test
+    void aFullIndexRejectsOnlyRequestsThatAddToIt() {
+        for (int key = 0; member.store().indexBytes() < LIMIT; key++) {
+            propose(put(key, LONG), PATIENT).join();
+        }
+        KvRequest nested = txn(List.of(txn(List.of(put(-1, 1)))));
+        for (KvRequest adding : List.of(put(-1, 1), nested, new LeaseGrantRequest(1, 60))) {
+            assertThatThrownBy(propose(adding, PATIENT)::join).hasRootCauseMessage(ServerError.INDEX_FULL.text());
+        }
+
+        propose(txn(List.of(new DeleteRangeRequest(Bytes.of("0"), Bytes.of("a"), false))), PATIENT)
+                .join();
+        long revision = member.store().revision();
+        propose(new CompactRequest(revision, true), PATIENT).join();
+        member.store().physicalCompaction(revision).join();
+
+        assertThat(propose(put(-1, 1), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
+    }
+
+    @Test
+    void putsWaitWhileThoseInProgressCanAddMuch() {
+        member.node().hangNext();
+        assertThat(propose(put(1, LONG), PATIENT)).isNotDone();
+
+        assertThatThrownBy(propose(put(2, 1), HASTY)::join).hasRootCauseMessage(ServerError.TOO_MANY_REQUESTS.text());
+        assertThat(member.node().calls()).isOne();
+        assertThat(propose(new DeleteRangeRequest(Bytes.of("a"), Bytes.EMPTY, false), PATIENT))
+                .isCompleted();
+    }
+
+    @Test
+    void aPutWithAnUnknownOutcomeCountsUntilThisMemberIsUpToDate() {
+        member.node().failNext(new OutcomeUnknownException("the leader has changed"));
+        assertThat(propose(put(1, LONG), PATIENT)).isCompletedExceptionally();
+
+        member.node().failNext(new IllegalStateException("the first read barrier fails"));
+        assertThat(propose(put(2, 1), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
+
+        assertThat(member.node().calls()).as("two puts and two barriers").isEqualTo(4);
+    }
+
+    private CompletableFuture<KvResponse> propose(KvRequest request, Duration timeout) {
+        return quota.propose(
+                request, KvCommands.encode(request), System.nanoTime() + timeout.toNanos(), member.timer());
+    }
+
+    private static KvRequest put(int number, int length) {
+        return new PutRequest(Bytes.of(number + "x".repeat(length)), Bytes.EMPTY, 0, false, false, false);
+    }
+
+    private static KvRequest txn(List<KvRequest> success) {
+        return new TxnRequest(List.of(), success, List.of());
+    }
+}
