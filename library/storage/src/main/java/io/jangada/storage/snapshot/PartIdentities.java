@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 /**
  * Assigns identities to the new state files of one snapshot that need no digest. Not thread-safe.
  *
- * <p>Node, index and a counter are not unique by themselves: another group, a restored group or a copy of the folder
- * can repeat them. So each identity also has a new random number.
+ * <p>Node, index and a counter are not unique alone: another group, a restored group or a copy of the folder can repeat
+ * them. So each identity also has a new random number.
  */
 public final class PartIdentities {
     static final int BYTES = 32;

@@ -21,7 +21,7 @@ public final class View implements State, AutoCloseable {
     private final AtomicInteger holders = new AtomicInteger(1);
 
     /**
-     * What all views of one engine share.
+     * The parts that all views of one engine share.
      *
      * @param place where the engine is, for error messages
      * @param whenDamaged receives the failure of a read that has found damage
