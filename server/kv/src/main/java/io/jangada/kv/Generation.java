@@ -13,7 +13,6 @@ final class Generation {
     private final Engine engine;
     private final Views views;
     private final PhysicalCompaction compaction;
-    private final CompletableFuture<Void> engineClosed = new CompletableFuture<>();
 
     Generation(Engine engine, Views views, PhysicalCompaction compaction) {
         this.engine = engine;
@@ -55,32 +54,19 @@ final class Generation {
     }
 
     /**
-     * Accepts no more readers. Readers that already hold a view can continue; when the last one ends, the engine is
-     * closed.
+     * Accepts no more readers, and closes the engine when the last one has ended.
+     *
+     * @return completes when the engine is closed, exceptionally if closing fails
      */
-    void retire() {
-        views.retire(() -> {
-            try {
-                engine.close();
-                engineClosed.complete(null);
-            } catch (RuntimeException e) {
-                engineClosed.completeExceptionally(e);
-            }
-        });
-    }
-
-    /**
-     * Returns a future that completes when the engine of a retired generation is closed, exceptionally if closing
-     * fails.
-     */
-    CompletableFuture<Void> engineClosed() {
-        return engineClosed;
+    CompletableFuture<Void> retire() {
+        return views.retire().thenRun(engine::close);
     }
 
     /** Waits for all readers to end, then closes the engine. */
     void close() {
         try {
-            views.close();
+            // An interrupt must not end this wait: closing the engine while a reader uses it would crash the process.
+            views.retire().join();
         } finally {
             engine.close();
         }

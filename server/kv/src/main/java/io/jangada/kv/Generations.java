@@ -130,8 +130,7 @@ final class Generations {
     void replace(Generation fresh) {
         Generation old = current;
         current = fresh;
-        replacedEnginesClosed = CompletableFuture.allOf(replacedEnginesClosed, old.engineClosed());
-        old.retire();
+        replacedEnginesClosed = CompletableFuture.allOf(replacedEnginesClosed, old.retire());
     }
 
     /** Waits for all readers to end, then closes all engines. */

@@ -6,6 +6,8 @@ import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.index.Index;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,7 @@ public final class Views {
     private final Engine engine;
     private final View.Owner owner;
 
-    /** Guards {@code open}, and changes of {@code current} together with the write that they belong to. */
+    /** Guards changes of {@code current} together with their write. Readers never take it: a write can hang. */
     private final Object lock = new Object();
 
     private volatile @Nullable View current;
@@ -29,8 +31,10 @@ public final class Views {
     private volatile long removedBefore;
 
     private final AtomicLong freedBytes = new AtomicLong();
-    private int open;
-    private @Nullable Runnable whenFree;
+    private final AtomicInteger open = new AtomicInteger();
+
+    /** Completes when the last view is closed. The current one stays open until no more readers are accepted. */
+    private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
 
     /** Reads the index of a store with the current format. An empty engine gets its first records. */
     public Views(Engine engine, Consumer<EngineException> whenDamaged) {
@@ -152,60 +156,26 @@ public final class Views {
 
     private View newView(Meta meta, Index index) {
         View view = new View(engine.snapshot(), meta, index, owner);
-        open++;
+        open.incrementAndGet();
         return view;
     }
 
     private void closedOne() {
-        Runnable action = null;
-        synchronized (lock) {
-            open--;
-            lock.notifyAll();
-            if (open == 0) {
-                action = whenFree;
-                whenFree = null;
-            }
-        }
-        if (action != null) {
-            action.run();
+        if (open.decrementAndGet() == 0) {
+            allClosed.complete(null);
         }
     }
 
-    /**
-     * Accepts no more readers and runs the action when the last reader ends: at once, or on the thread of that reader.
-     */
-    public void retire(Runnable action) {
+    /** Accepts no more readers. The result completes when the last reader ends, on the thread of that reader. */
+    public CompletableFuture<Void> retire() {
         View last;
         synchronized (lock) {
             last = current;
             current = null;
-            whenFree = action;
         }
         if (last != null) {
             last.close();
         }
-    }
-
-    /** Accepts no more readers and waits until the last one ends. */
-    public void close() {
-        boolean interrupted = false;
-        synchronized (lock) {
-            View last = current;
-            current = null;
-            if (last != null) {
-                last.close();
-            }
-            while (open > 0) {
-                try {
-                    lock.wait();
-                } catch (InterruptedException e) {
-                    // Continue to wait: closing the engine while a reader uses it would crash the process.
-                    interrupted = true;
-                }
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        return allClosed;
     }
 }
