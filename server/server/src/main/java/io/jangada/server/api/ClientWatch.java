@@ -106,6 +106,10 @@ final class ClientWatch {
         return queued;
     }
 
+    boolean isInsideResponse() {
+        return insideResponse;
+    }
+
     /** Returns whether the client wants progress reports and got no changes since the last call. */
     boolean isProgressDue() {
         boolean before = idle;

@@ -61,6 +61,15 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     /** True while a delivery waits for memory or for another thread. One at a time does, to limit the memory. */
     private boolean delivering;
 
+    /**
+     * The watch whose last response has announced another fragment. No other response may come before that fragment:
+     * etcd's Go client would silently lose events.
+     */
+    private @Nullable ClientWatch unfinished;
+
+    /** A request that has arrived between two fragments, and waits for the last one. */
+    private @Nullable WatchRequest postponed;
+
     private long nextId;
     /** The store's revision when the client requested a progress report; 0 if it waits for none. */
     private long progressRequestedAt;
@@ -78,6 +87,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     @Override
     void handle(WatchRequest request) {
+        if (unfinished != null) {
+            postponed = request;
+            return;
+        }
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
@@ -93,7 +106,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     @Override
     boolean canReceive() {
-        return true;
+        return postponed == null;
     }
 
     @Override
@@ -187,6 +200,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private void remove(ClientWatch watch) {
         watches.remove(watch.id());
         queue.remove(watch);
+        unfinished = unfinished == watch ? null : unfinished;
         watch.position().close();
         charge().add(Use.LASTING, -watch.memoryBytes());
     }
@@ -220,8 +234,10 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     @Override
     void ready() {
         try {
-            while (isReady() && !queue.isEmpty() && !delivering) {
-                ClientWatch watch = removeFirst(queue);
+            for (handlePostponed(); isReady() && !queue.isEmpty() && !delivering; handlePostponed()) {
+                ClientWatch watch =
+                        unfinished != null ? unfinished : queue.iterator().next();
+                queue.remove(watch);
                 if (watch.position().readsStore()) {
                     readOnOtherThread(watch::pendingBytes, bytes -> reserve(watch, bytes, true));
                 } else {
@@ -235,10 +251,12 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         super.ready();
     }
 
-    private static ClientWatch removeFirst(Set<ClientWatch> watches) {
-        ClientWatch first = watches.iterator().next();
-        watches.remove(first);
-        return first;
+    private void handlePostponed() {
+        WatchRequest request = postponed;
+        if (request != null && unfinished == null && !hasEnded()) {
+            postponed = null;
+            handle(request);
+        }
     }
 
     /** Reads and delivers the next changes of a watch as soon as there is memory for them. */
@@ -305,6 +323,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         if (hasEnded() || watches.get(watch.id()) != watch) {
             return;
         }
+        unfinished = null;
         if (batch.compactRevision() != 0) {
             remove(watch);
             send(WatchResponse.newBuilder()
@@ -322,6 +341,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             for (byte[] fragment : watch.encode(events, service.encoder())) {
                 sendEncoded(header, watch.encodedId(), fragment);
             }
+            unfinished = watch.isInsideResponse() ? watch : null;
             enqueue(watch);
         }
     }
@@ -407,7 +427,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     private void reportIdleWatches() {
-        boolean ready = isReady();
+        boolean ready = isReady() && unfinished == null;
         for (ClientWatch watch : watches.values()) {
             if (watch.isProgressDue() && !watch.isQueued() && ready) {
                 long revision = watch.position().completeUntil();

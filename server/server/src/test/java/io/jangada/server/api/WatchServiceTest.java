@@ -247,6 +247,37 @@ class WatchServiceTest {
         assertThat(responses.stream().map(WatchResponse::getEventsCount)).containsExactly(1, 1, 2);
     }
 
+    /** etcd's Go client collects one fragmented response for each stream, and loses events if another interrupts it. */
+    @Test
+    void noOtherResponseComesBetweenTheFragmentsOfARevision() throws InterruptedException {
+        int keys = 12;
+        for (int i = 0; i < keys; i++) {
+            put("a" + i, "v".repeat(1 << 20));
+        }
+        for (int i = 0; i < 2; i++) {
+            requests.onNext(create("a").until("b").andPrevious().inFragments().build());
+        }
+        received.next(2);
+        kv.deleteRange(DeleteRangeRequest.newBuilder()
+                .setKey(bytes("a"))
+                .setRangeEnd(bytes("b"))
+                .build());
+        WatchResponse previous = received.next();
+        requests.onNext(create("c").build());
+
+        boolean created = false;
+        for (int events = previous.getEventsCount(); events < 2 * keys || !created; ) {
+            WatchResponse next = received.next();
+            if (previous.getFragment()) {
+                assertThat(next.getWatchId()).isEqualTo(previous.getWatchId());
+            }
+            events += next.getEventsCount();
+            created |= next.getCreated();
+            previous = next;
+        }
+        assertThat(previous.getFragment()).isFalse();
+    }
+
     @Test
     void aRequestedProgressReportFollowsAllEvents() throws InterruptedException {
         requests.onNext(PROGRESS);
