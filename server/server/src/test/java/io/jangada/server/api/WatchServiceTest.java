@@ -386,7 +386,11 @@ class WatchServiceTest {
                 put("a", value);
                 assertThat(received.next().getEventsCount()).isEqualTo(1);
             }
-            kv.compact(CompactionRequest.newBuilder().setRevision(17).build());
+            // A compaction waits a short time for watches. A physical one returns after that.
+            kv.compact(CompactionRequest.newBuilder()
+                    .setRevision(17)
+                    .setPhysical(true)
+                    .build());
             slowCall.join().request(1_000);
             int events = 0;
             WatchResponse next = slow.next();
