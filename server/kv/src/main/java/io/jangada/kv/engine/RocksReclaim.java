@@ -135,7 +135,9 @@ final class RocksReclaim {
 
     /** Returns whether no table refers to the old file of a moved value. */
     private boolean removeOldAddresses() throws RocksDBException {
-        if (!moved.isEmpty() && oldestSnapshot() >= movedAt) {
+        if (!moved.isEmpty()
+                && oldestSnapshot() >= movedAt
+                && hasSpaceFor(db.getLongProperty("rocksdb.cur-size-all-mem-tables"))) {
             database.flush();
             if (run(moved.first(), moved.last())) {
                 moved.clear();

@@ -79,7 +79,9 @@ public final class Conversion {
                     Bytes key = record[0] == RecordKeys.CURRENT
                             ? RecordKeys.nameOf(record)
                             : RecordKeys.keyOfHistory(record);
-                    heapBytes += Index.bytesOfKey(key.equals(last) ? 0 : key.length());
+                    boolean counted = key.equals(last)
+                            || (record[0] == RecordKeys.HISTORY && state.get(RecordKeys.current(key)) != null);
+                    heapBytes += Index.bytesOfKey(counted ? 0 : key.length());
                     last = key;
                     rows++;
                 }

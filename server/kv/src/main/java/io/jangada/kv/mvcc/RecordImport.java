@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fills an empty engine from the records of a stream, or from those of a store with the format 1 to 4.
@@ -68,13 +69,11 @@ final class RecordImport {
             return;
         }
         Bytes value = Version.value(version);
-        // The versions of a key follow each other, and share its bytes as they do in the index.
-        Bytes last = list.isEmpty() ? Bytes.EMPTY : list.get(list.size() - 1).key();
-        boolean shared = last.equals(key);
-        heapBytes += Index.bytesOfKey(shared ? 0 : key.length());
+        Bytes known = knownKey(list, key);
+        heapBytes += Index.bytesOfKey(known == null ? key.length() : 0);
         RowRecords.requireHeapFor(heapBytes);
         Row row = new Row(
-                (shared ? last : key).array(),
+                (known == null ? key : known).array(),
                 new Row.Place(Version.mod(version), 0, slots++),
                 Version.create(version),
                 Version.version(version),
@@ -83,6 +82,15 @@ final class RecordImport {
         list.add(row);
         RowRecords.putValue(parts.batch(), row, value);
         parts.added(value.length());
+    }
+
+    /** Returns the equal key of an earlier version, or null. Versions share their key, as they do in the index. */
+    private @Nullable Bytes knownKey(List<Row> list, Bytes key) {
+        if (!list.isEmpty() && list.get(list.size() - 1).key().equals(key)) {
+            return list.get(list.size() - 1).key();
+        }
+        int found = Collections.binarySearch(current, Row.deletion(key.array(), 0, 0), Comparator.comparing(Row::key));
+        return found < 0 ? null : current.get(found).key();
     }
 
     private void addEvent(long revision, int sub, byte[] event) {
