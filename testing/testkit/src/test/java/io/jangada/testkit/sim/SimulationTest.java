@@ -20,8 +20,17 @@ class SimulationTest {
     private static final Path TRACES = Path.of("target", "simulation");
     private static final List<Deed> EXCUSES = List.of(Deed.GROUP_LOST, Deed.NO_HEALTHY_MAJORITY);
 
+    /** These seeds are too few to contain each kind of fault. */
+    @Test
+    void aSampleOfSeeds() throws Exception {
+        if (Long.getLong("sim.seed") == null) {
+            assertThat(requireNoViolation(1, 30).runs()).isEqualTo(30);
+        }
+    }
+
     /** Runs the first seeds, or the seed in {@code -Dsim.seed} with a trace. */
     @Test
+    @Tag("slow")
     void firstSeeds() throws Exception {
         Long seed = Long.getLong("sim.seed");
         if (seed == null) {
@@ -74,6 +83,10 @@ class SimulationTest {
     }
 
     private static void runSeeds(long first, long count) throws Exception {
+        assertCovered(requireNoViolation(first, count));
+    }
+
+    private static SimStats requireNoViolation(long first, long count) throws Exception {
         long start = System.nanoTime();
         SeedRun run = SeedRun.of(first, count, THREADS, LocalNodeProcess::start);
         System.out.printf(
@@ -84,7 +97,7 @@ class SimulationTest {
             throw new AssertionError(failure(report, write(report)) + "\nfailed seeds: "
                     + run.failures().stream().map(SimReport::seed).toList());
         }
-        assertCovered(run.stats());
+        return run.stats();
     }
 
     /** Requires that the faults have really occurred. Otherwise the test would prove nothing. */

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts servers with data folders that they cannot use. The server must print one line with the folder and a solution,
  * and exit with code 5.
  */
+@Tag("slow")
 final class FolderRefusalTest {
     private static final int CANNOT_START = 5;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -86,7 +87,6 @@ final class FolderRefusalTest {
     }
 
     @Test
-    @Tag("slow")
     void aReadOnlyFolder() {
         try (Mount mount = Mount.readOnly(data)) {
             assertThat(refusal("n1"))
@@ -95,7 +95,6 @@ final class FolderRefusalTest {
     }
 
     @Test
-    @Tag("slow")
     void aReadOnlyLog() {
         try (Mount mount = Mount.readOnly(data.resolve("raft"))) {
             assertThat(refusal("n1"))
@@ -105,7 +104,6 @@ final class FolderRefusalTest {
 
     /** Java can load the RocksDB library neither from the store nor from the folder for temporary files. */
     @Test
-    @Tag("slow")
     void aFolderOnANoexecDisk() {
         try (Mount mount = Mount.withoutPrograms(data)) {
             List<String> command = new ArrayList<>(serverCommand("n1"));
@@ -122,7 +120,6 @@ final class FolderRefusalTest {
     }
 
     @Test
-    @Tag("slow")
     void aLogOfANewerVersion() throws IOException {
         Path identity = data.resolve("raft").resolve("IDENTITY");
         byte[] bytes = Files.readAllBytes(identity);
@@ -144,7 +141,6 @@ final class FolderRefusalTest {
     }
 
     @Test
-    @Tag("slow")
     void aFolderOfANewerVersion() throws IOException {
         Path member = data.resolve("MEMBER");
         String text = Files.readString(member);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ final class PlantedFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void jazzerFindsAnAllocationAfterAMagicNumber(@TempDir Path folder) throws Exception {
         assumeTrue(Fuzzer.isAvailable(), "Jazzer has no native library for this platform");
         Fuzzer.Result result = new Fuzzer(new TrustingParser(), folder.resolve("run")).run(1, 1_000_000);

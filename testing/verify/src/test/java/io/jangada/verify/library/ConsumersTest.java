@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The published POMs and these projects form one reactor, so the test installs nothing.
  */
+@Tag("slow")
 final class ConsumersTest {
     private static final String PARENT = SourceTree.read(SourceTree.root().resolve("pom.xml"));
     private static final String VERSION = first(PARENT, "<version>([^<]+)<");

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ final class MissingLogTest {
     }
 
     @Test
+    @Tag("slow")
     void withAProviderThereIsALogAndNoHint() {
         String logback = ServerCommand.classPath().stream()
                 .filter(jar -> jar.getFileName().toString().startsWith("logback-"))
@@ -47,6 +49,7 @@ final class MissingLogTest {
 
     /** A user who chooses a provider that writes nothing wants no hint. */
     @Test
+    @Tag("slow")
     void aSilentProviderIsRespected() throws IOException {
         Path services = Files.createDirectories(folder.resolve("silent/META-INF/services"));
         Files.writeString(
