@@ -12,6 +12,7 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.StatusRequest;
 import io.jangada.etcd.rpc.StatusResponse;
 import io.jangada.kv.engine.Batch;
+import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.RocksEngine;
 import io.jangada.kv.engine.Snapshot;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,14 +74,15 @@ class DivergentMemberTest {
 
     /** Changes the current version of the key without a command, as a faulty disk or another program could. */
     private static void changeValue(Path store) throws IOException {
-        byte[] record = {0x10, 'b'};
         try (RocksEngine engine = RocksEngine.open(store)) {
             Batch batch = new Batch();
-            try (Snapshot state = engine.snapshot()) {
-                byte[] version = Objects.requireNonNull(state.get(record)).clone();
-                byte[] evil = "evil".getBytes(StandardCharsets.UTF_8);
-                System.arraycopy(evil, 0, version, version.length - evil.length, evil.length);
-                batch.put(record, version);
+            try (Snapshot state = engine.snapshot();
+                    Cursor values = state.scan(new byte[] {0x51}, new byte[] {0x52})) {
+                while (values.next()) {
+                    if (new String(values.value(), StandardCharsets.UTF_8).equals("good")) {
+                        batch.put(values.key(), "evil".getBytes(StandardCharsets.UTF_8));
+                    }
+                }
             }
             engine.write(batch);
             engine.flush();

@@ -33,7 +33,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     private final String authority;
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final Map<String, Http2Headers> headersByPath = new HashMap<>();
-    private final Map<Integer, GrpcCall> open = new HashMap<>();
+    private final Map<Integer, MeasuredCall> open = new HashMap<>();
     private final Queue<Request> unsent = new ArrayDeque<>();
     private final ByteBuf out = Unpooled.buffer();
 
@@ -56,7 +56,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     }
 
     /** Queues an encoded request of a call. */
-    void add(GrpcCall call, byte[] request) {
+    void add(MeasuredCall call, byte[] request) {
         if (failure == null) {
             unsent.add(new Request(call, request));
         } else {
@@ -64,7 +64,7 @@ final class GrpcCalls extends Http2FrameAdapter {
         }
     }
 
-    void cancel(GrpcCall call) {
+    void cancel(MeasuredCall call) {
         if (open.remove(call.stream) != null) {
             frame(Integer.BYTES, Http2FrameTypes.RST_STREAM, 0, call.stream).writeInt((int) Http2Error.CANCEL.code());
         }
@@ -78,7 +78,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     /** Fails all current and later calls. */
     void fail(Throwable problem) {
         failure = Objects.requireNonNullElse(failure, problem);
-        List<GrpcCall> all = new ArrayList<>(open.values());
+        List<MeasuredCall> all = new ArrayList<>(open.values());
         unsent.forEach(request -> all.add(request.call));
         open.clear();
         unsent.clear();
@@ -99,7 +99,7 @@ final class GrpcCalls extends Http2FrameAdapter {
 
     /** Returns false if the rest of the request must wait. */
     private boolean send(Request request) throws Http2Exception {
-        GrpcCall call = request.call;
+        MeasuredCall call = request.call;
         if (call.stream == 0 && !call.result.isDone()) {
             if (open.size() >= maxStreams) {
                 return false;
@@ -122,7 +122,7 @@ final class GrpcCalls extends Http2FrameAdapter {
         return true;
     }
 
-    private void openStream(GrpcCall call) throws Http2Exception {
+    private void openStream(MeasuredCall call) throws Http2Exception {
         call.stream = nextStream;
         nextStream += 2;
         open.put(call.stream, call);
@@ -154,7 +154,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     @Override
     public int onDataRead(ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean last) {
         int bytes = data.readableBytes();
-        GrpcCall call = open.get(stream);
+        MeasuredCall call = open.get(stream);
         if (call != null) {
             call.receivedBytes += bytes + padding;
             if (call.receivedBytes >= WINDOW_BYTES / 2) {
@@ -177,7 +177,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     @Override
     public void onHeadersRead(
             ChannelHandlerContext context, int stream, Http2Headers headers, int padding, boolean last) {
-        GrpcCall call = last ? open.remove(stream) : null;
+        MeasuredCall call = last ? open.remove(stream) : null;
         if (call != null) {
             call.end(headers);
         }
@@ -202,7 +202,7 @@ final class GrpcCalls extends Http2FrameAdapter {
     }
 
     private void failStream(int stream, String reason) {
-        GrpcCall call = open.remove(stream);
+        MeasuredCall call = open.remove(stream);
         if (call != null) {
             call.fail(reason);
         }
@@ -226,7 +226,7 @@ final class GrpcCalls extends Http2FrameAdapter {
 
     @Override
     public void onWindowUpdateRead(ChannelHandlerContext context, int stream, int bytes) {
-        GrpcCall call = open.get(stream);
+        MeasuredCall call = open.get(stream);
         if (stream == 0) {
             connectionWindow += bytes;
         } else if (call != null) {
@@ -241,11 +241,11 @@ final class GrpcCalls extends Http2FrameAdapter {
 
     /** A message that is not yet sent completely. */
     private static final class Request {
-        final GrpcCall call;
+        final MeasuredCall call;
         final byte[] bytes;
         int sentBytes;
 
-        Request(GrpcCall call, byte[] bytes) {
+        Request(MeasuredCall call, byte[] bytes) {
             this.call = call;
             this.bytes = bytes;
         }

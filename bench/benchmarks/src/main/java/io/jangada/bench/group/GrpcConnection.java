@@ -57,7 +57,7 @@ final class GrpcConnection {
 
     /** Returns the encoded response. The result fails unless the server sends one message and the status OK. */
     CompletableFuture<byte[]> call(String path, MessageLite request) {
-        GrpcCall call = new GrpcCall(path, null);
+        MeasuredCall call = new MeasuredCall(path, null);
         send(call, request);
         return call.result;
     }
@@ -73,15 +73,15 @@ final class GrpcConnection {
      * @param listener receives each encoded response on the event loop; if it throws, the stream fails
      */
     Stream stream(String path, Consumer<byte[]> listener) {
-        return new Stream(new GrpcCall(path, listener));
+        return new Stream(new MeasuredCall(path, listener));
     }
 
     boolean isOpen() {
         return channel.isOpen();
     }
 
-    private void send(GrpcCall call, MessageLite request) {
-        byte[] encoded = GrpcCall.encode(request);
+    private void send(MeasuredCall call, MessageLite request) {
+        byte[] encoded = MeasuredCall.encode(request);
         if (loop.inEventLoop()) {
             add(call, encoded);
         } else {
@@ -89,7 +89,7 @@ final class GrpcConnection {
         }
     }
 
-    private void add(GrpcCall call, byte[] request) {
+    private void add(MeasuredCall call, byte[] request) {
         calls.add(call, request);
         if (!flushFollows) {
             flushFollows = true;
@@ -122,9 +122,9 @@ final class GrpcConnection {
 
     /** A call with any number of requests and responses. It fails if the server ends it. */
     final class Stream implements AutoCloseable {
-        private final GrpcCall call;
+        private final MeasuredCall call;
 
-        private Stream(GrpcCall call) {
+        private Stream(MeasuredCall call) {
             this.call = call;
         }
 

@@ -54,7 +54,7 @@ final class KubernetesClient {
                     case PAGE -> repeat(this::randomPage, load, time);
                     case COUNT -> repeat(this::count, load, time);
                     case FIRST_PAGE -> repeat(() -> page(KubernetesKeys.START, 0, 1, 0), load, time);
-                    case LEASE -> LeaseRenewals.run(client.leader(), load.clients, time);
+                    case LEASE -> RenewalLoad.run(client.leader(), load.clients, time);
                     case SMALL_PUT -> smallPuts(load, time);
                 });
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** One lease with its own stream, on which one renewal is in progress. */
-final class LeaseRenewals {
+final class RenewalLoad {
     private static final String SERVICE = "/etcdserverpb.Lease/";
     private static final long TTL_SECONDS = 600;
 
@@ -21,7 +21,7 @@ final class LeaseRenewals {
     private final GrpcConnection.Stream stream;
     private volatile CompletableFuture<?> renewal = new CompletableFuture<>();
 
-    private LeaseRenewals(GrpcConnection server, long id) {
+    private RenewalLoad(GrpcConnection server, long id) {
         request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
         stream = server.stream(SERVICE + "LeaseKeepAlive", this::accept);
         stream.onFailure(problem -> renewal.completeExceptionally(problem));
@@ -31,12 +31,12 @@ final class LeaseRenewals {
     static Latencies.Summary run(GrpcConnection server, int leases, Duration time) throws InterruptedException {
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
-        List<LeaseRenewals> all = new ArrayList<>();
+        List<RenewalLoad> all = new ArrayList<>();
         ClosedLoop.counted(
                         (sender, number) -> server.call(SERVICE + "LeaseGrant", grant, LeaseGrantResponse.parser())
                                 .thenAccept(answer -> {
                                     synchronized (all) {
-                                        all.add(new LeaseRenewals(server, answer.getID()));
+                                        all.add(new RenewalLoad(server, answer.getID()));
                                     }
                                 }),
                         leases,

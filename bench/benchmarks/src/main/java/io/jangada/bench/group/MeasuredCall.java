@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One call of a {@link GrpcConnection}, which assembles its responses. Used only by the event loop. */
-final class GrpcCall {
+final class MeasuredCall {
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
 
     /** A message starts with a compression flag and its length. */
@@ -42,7 +42,7 @@ final class GrpcCall {
     private byte @Nullable [] response;
 
     /** Creates a stream whose responses go to the listener, or a unary call if the listener is null. */
-    GrpcCall(String path, @Nullable Consumer<byte[]> listener) {
+    MeasuredCall(String path, @Nullable Consumer<byte[]> listener) {
         this.path = path;
         this.listener = listener;
     }
