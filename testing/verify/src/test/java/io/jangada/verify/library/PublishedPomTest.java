@@ -99,9 +99,9 @@ final class PublishedPomTest {
     static Path folder(String artifact) {
         return SourceTree.files("pom.xml").stream()
                 .filter(pom -> text(read(pom), "artifactId").equals(artifact))
+                .map(Path::getParent)
                 .findFirst()
-                .orElseThrow()
-                .getParent();
+                .orElseThrow();
     }
 
     private static Element read(Path pom) {
