@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 /**
  * The command {@code ./jangada bench log}, which compares the speed of the log with that of a plain file.
  *
- * <p>It writes batches to both alternately ({@link TrialOrder}) and prints the median of several rounds.
+ * <p>It writes batches to both alternately ({@link WriteTimes}) and prints the median of several rounds.
  */
 @Command(
         name = "jangada bench log",

@@ -58,16 +58,16 @@ public class LogBenchmark {
     }
 
     @Benchmark
-    public void fresh(Batch batch, BareFile file, Growing log, TrialOrder turns) throws IOException {
+    public void fresh(Batch batch, BareFile file, Growing log, WriteTimes turns) throws IOException {
         inTurns(batch, file, log, turns);
     }
 
     @Benchmark
-    public void recycled(Batch batch, BareFile file, Compacted log, TrialOrder turns) throws IOException {
+    public void recycled(Batch batch, BareFile file, Compacted log, WriteTimes turns) throws IOException {
         inTurns(batch, file, log, turns);
     }
 
-    private static void inTurns(Batch batch, BareFile file, MeasuredLog log, TrialOrder turns) throws IOException {
+    private static void inTurns(Batch batch, BareFile file, MeasuredLog log, WriteTimes turns) throws IOException {
         long begin = System.nanoTime();
         file.write(batch.fileBytes());
         long between = System.nanoTime();

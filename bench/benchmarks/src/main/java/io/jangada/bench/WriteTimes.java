@@ -15,7 +15,7 @@ import org.openjdk.jmh.annotations.State;
  */
 @State(Scope.Thread)
 @AuxCounters(AuxCounters.Type.EVENTS)
-public class TrialOrder {
+public class WriteTimes {
     private static final int MAX_TURNS = 1 << 20;
 
     private final long[] bareNanos = new long[MAX_TURNS];
