@@ -33,6 +33,7 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,9 +56,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Flips bits in the files of running servers, which must repair their stores if there is another copy of the data. */
 class DamageRepairTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int KEYS = 200;
-    private static final int LARGE = 100;
-    private static final int SMALL = 51;
+    private static final int KEYS = 60;
+    private static final int LARGE = 30;
+    private static final int SMALL = 31;
     private static final Map<Setting, String> SHORT_LOG =
             Map.of(Setting.SNAPSHOT_COUNT, "20", Setting.SNAPSHOT_CATCHUP_ENTRIES, "5");
 
@@ -74,6 +75,7 @@ class DamageRepairTest {
         RANGE,
         WATCH,
         HASH,
+        APPLYING,
         BACKUP;
 
         int key() {
@@ -87,6 +89,9 @@ class DamageRepairTest {
                 case RANGE -> KVGrpc.newBlockingStub(channel).range(all());
                 case WATCH -> watch(channel);
                 case HASH -> maintenance.hashKV(HashKVRequest.getDefaultInstance());
+                case APPLYING ->
+                    KVGrpc.newBlockingStub(channel)
+                            .put(PutRequest.newBuilder().setKey(DamageRepairTest.key(LARGE)).setIgnoreValue(true).build());
                 case BACKUP -> {
                     maintenance.snapshot(SnapshotRequest.getDefaultInstance()).forEachRemaining(part -> {});
                     yield true;
@@ -96,6 +101,7 @@ class DamageRepairTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @EnumSource
     void aSingleMemberRebuildsItsStoreFromItsLog(Read read) throws IOException {
         try (TestServers servers = new TestServers(folder, 1, Map.of())) {
@@ -168,6 +174,21 @@ class DamageRepairTest {
 
             awaitRepair(servers.address(0), servers.dataOf(0), 1);
             awaitRepair(servers.address(2), servers.dataOf(2), 0);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSnapshotFindsDamageInANewFile() throws IOException {
+        try (TestServers servers = new TestServers(folder, 1, Map.of(Setting.SNAPSHOT_COUNT, "80"))) {
+            servers.start(0);
+            String address = servers.address(0);
+            fill(address);
+            restartAndDamage(servers, 0, LARGE);
+
+            await("a failed snapshot", () -> setAside(servers.dataOf(0)) == 1 || !acceptsPut(address));
+
+            awaitRepair(address, servers.dataOf(0), 1);
         }
     }
 
@@ -258,6 +279,16 @@ class DamageRepairTest {
                         .setKey(key(key))
                         .setValue(value(key))
                         .build());
+    }
+
+    private static boolean acceptsPut(String address) {
+        try {
+            call(address, channel -> put(channel, KEYS));
+            return true;
+        } catch (StatusRuntimeException e) {
+            assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            return false;
+        }
     }
 
     private static ByteString get(Channel channel, int key) {
@@ -405,6 +436,8 @@ class DamageRepairTest {
     private static boolean isReady(String address) {
         try {
             return httpStatus(address, "/readyz") == 200;
+        } catch (SocketTimeoutException e) {
+            throw new AssertionError("the server has not responded", e);
         } catch (IOException portIsClosed) {
             return false;
         }
@@ -413,6 +446,7 @@ class DamageRepairTest {
     private static int httpStatus(String address, String path) throws IOException {
         HttpURLConnection request = (HttpURLConnection)
                 URI.create("http://" + address + path).toURL().openConnection(Proxy.NO_PROXY);
+        request.setReadTimeout((int) LIMIT.toMillis());
         try {
             return request.getResponseCode();
         } finally {
