@@ -18,7 +18,6 @@ import io.jangada.server.net.UnavailableRoutes;
 import io.jangada.server.observe.MetricSources;
 import io.jangada.transport.PeerTls;
 import io.netty.channel.EventLoopGroup;
-import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -148,12 +147,6 @@ public final class ClientPort implements AutoCloseable {
         server.close();
         if (tls != null) {
             tls.close();
-        }
-        // A loop that shuts down closes only the connections that it has registered, so it must finish those first.
-        for (EventExecutor loop : eventLoops) {
-            if (!loop.isShuttingDown()) {
-                loop.submit(() -> {}).awaitUninterruptibly();
-            }
         }
         eventLoops.shutdownGracefully().awaitUninterruptibly();
     }

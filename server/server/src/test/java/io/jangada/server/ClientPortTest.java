@@ -22,7 +22,7 @@ class ClientPortTest {
             try (ClientPort port = ClientPort.openUnavailable(
                     ServerError.REPAIRING, List.of(new HttpUrl("127.0.0.1", 0)), TlsSettings.NONE)) {
                 for (int client = 0; client < 4; client++) {
-                    clients.add(new Socket(InetAddress.getByName("127.0.0.1"), port.number()));
+                    clients.add(new Socket(InetAddress.getLoopbackAddress(), port.number()));
                 }
             }
             for (Socket client : clients) {

@@ -56,9 +56,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Flips bits in the files of running servers, which must repair their stores if there is another copy of the data. */
 class DamageRepairTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int KEYS = 60;
-    private static final int LARGE = 30;
-    private static final int SMALL = 31;
+    private static final int KEYS = 200;
+    private static final int LARGE = 100;
+
+    /** A key in the middle of its table, because a start reads the first and the last block into the cache. */
+    private static final int SMALL = 51;
+
     private static final Map<Setting, String> SHORT_LOG =
             Map.of(Setting.SNAPSHOT_COUNT, "20", Setting.SNAPSHOT_CATCHUP_ENTRIES, "5");
 
@@ -91,7 +94,10 @@ class DamageRepairTest {
                 case HASH -> maintenance.hashKV(HashKVRequest.getDefaultInstance());
                 case APPLYING ->
                     KVGrpc.newBlockingStub(channel)
-                            .put(PutRequest.newBuilder().setKey(DamageRepairTest.key(LARGE)).setIgnoreValue(true).build());
+                            .put(PutRequest.newBuilder()
+                                    .setKey(DamageRepairTest.key(LARGE))
+                                    .setIgnoreValue(true)
+                                    .build());
                 case BACKUP -> {
                     maintenance.snapshot(SnapshotRequest.getDefaultInstance()).forEachRemaining(part -> {});
                     yield true;
@@ -180,7 +186,7 @@ class DamageRepairTest {
     @Test
     @Tag("slow")
     void aSnapshotFindsDamageInANewFile() throws IOException {
-        try (TestServers servers = new TestServers(folder, 1, Map.of(Setting.SNAPSHOT_COUNT, "80"))) {
+        try (TestServers servers = new TestServers(folder, 1, Map.of(Setting.SNAPSHOT_COUNT, "220"))) {
             servers.start(0);
             String address = servers.address(0);
             fill(address);

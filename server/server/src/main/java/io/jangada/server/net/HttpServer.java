@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -21,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -42,6 +45,8 @@ public final class HttpServer implements AutoCloseable {
 
     private final HttpSessions sessions = new HttpSessions();
     private final List<Channel> listening = new ArrayList<>();
+    private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
 
     /**
      * Starts to listen.
@@ -102,6 +107,12 @@ public final class HttpServer implements AutoCloseable {
 
         @Override
         protected void initChannel(Channel channel) {
+            connections.add(channel);
+            channel.closeFuture().addListener(unused -> connections.remove(channel));
+            if (closed) {
+                drop(channel);
+                return;
+            }
             InetAddress remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
             Turns turns = new Turns(channel.eventLoop());
             Account account = budget.open(remote, turns::addFirst);
@@ -153,5 +164,14 @@ public final class HttpServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        // Connections that have sent nothing have no session, and an event loop does not always close them at its end.
+        closed = true;
+        connections.forEach(HttpServer::drop);
+    }
+
+    /** Closes a connection without its handlers, which could wait for the client. */
+    private static void drop(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        (first == null ? channel : first).close();
     }
 }
