@@ -54,6 +54,17 @@ class ServerErrorTest {
         Map<ServerError, String> table = new EnumMap<>(ServerError.class);
         table.put(ServerError.NO_LEADER, "UNAVAILABLE etcdserver: no leader");
         table.put(ServerError.STOPPED, "UNAVAILABLE etcdserver: server stopped");
+        table.put(
+                ServerError.DAMAGED, "UNAVAILABLE etcdserver: the store of this member is damaged. Use another member");
+        table.put(
+                ServerError.REPAIRING,
+                "UNAVAILABLE etcdserver: this member is repairing its damaged store. Use another member, or repeat"
+                        + " later");
+        table.put(
+                ServerError.INDEX_FULL,
+                "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded: the index of keys fills its memory, a"
+                        + " third of the smallest heap of all members. Delete keys and compact, or raise the heap (-Xmx"
+                        + " in JANGADA_JAVA_OPTS)");
         table.put(ServerError.TIMED_OUT, "UNAVAILABLE etcdserver: request timed out");
         table.put(
                 ServerError.LEADER_FAILED,

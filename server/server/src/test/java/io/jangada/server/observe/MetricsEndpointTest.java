@@ -108,6 +108,8 @@ class MetricsEndpointTest {
                         "jangada_disk_space_level",
                         "jangada_disk_stalled_seconds",
                         "jangada_disk_usable_bytes",
+                        "jangada_index_memory_bytes",
+                        "jangada_index_memory_limit_bytes",
                         "jangada_log_first_index",
                         "jangada_log_last_index",
                         "jangada_node_failed",
