@@ -49,11 +49,8 @@ class ServerErrorTest {
                 (error, text) -> assertThat(text(ServerError.statusOf(error))).isEqualTo(text));
     }
 
-    @Test
-    void everyErrorOfTheServerHasItsCode() {
+    private static Map<ServerError, String> errorsOfTheStore() {
         Map<ServerError, String> table = new EnumMap<>(ServerError.class);
-        table.put(ServerError.NO_LEADER, "UNAVAILABLE etcdserver: no leader");
-        table.put(ServerError.STOPPED, "UNAVAILABLE etcdserver: server stopped");
         table.put(
                 ServerError.DAMAGED, "UNAVAILABLE etcdserver: the store of this member is damaged. Use another member");
         table.put(
@@ -65,6 +62,14 @@ class ServerErrorTest {
                 "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded: the index of keys fills its memory, a"
                         + " third of the smallest heap of all members. Delete keys and compact, or raise the heap (-Xmx"
                         + " in JANGADA_JAVA_OPTS)");
+        return table;
+    }
+
+    @Test
+    void everyErrorOfTheServerHasItsCode() {
+        Map<ServerError, String> table = errorsOfTheStore();
+        table.put(ServerError.NO_LEADER, "UNAVAILABLE etcdserver: no leader");
+        table.put(ServerError.STOPPED, "UNAVAILABLE etcdserver: server stopped");
         table.put(ServerError.TIMED_OUT, "UNAVAILABLE etcdserver: request timed out");
         table.put(
                 ServerError.LEADER_FAILED,
