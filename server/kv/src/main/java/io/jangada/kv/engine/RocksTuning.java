@@ -21,7 +21,7 @@ import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
  * The options of RocksDB. One store uses about 32 MiB of native memory for a cache that also holds indexes and filters,
- * and up to 64 MiB for memory tables.
+ * up to 128 MiB for values that were read, and up to 64 MiB for memory tables.
  */
 final class RocksTuning implements AutoCloseable {
     private static final long CACHE_BYTES = 32L << 20;
@@ -34,6 +34,9 @@ final class RocksTuning implements AutoCloseable {
 
     /** The part of the cache that is reserved for indexes and filters. */
     private static final double INDEX_SHARE = 0.6;
+
+    /** Reading a value from its file costs a system call, a checksum and a decompression. */
+    private static final long VALUE_CACHE_BYTES = 128L << 20;
 
     private static final long TABLE_BYTES = 16L << 20;
     static final long MEMORY_TABLE_BYTES = 32L << 20;
@@ -63,7 +66,7 @@ final class RocksTuning implements AutoCloseable {
     private final BloomFilter filter = new BloomFilter(10);
     private final CompressionOptions compression = new CompressionOptions().setLevel(COMPRESSION_LEVEL);
 
-    /** A table with keys of two sections would be rewritten whenever keys are appended to the first one. */
+    /** A table with keys of two sections would be rewritten wheproperties keys are appended to the first one. */
     private final SstPartitionerFixedPrefixFactory sections = new SstPartitionerFixedPrefixFactory(1);
 
     private final Options options;
@@ -79,7 +82,7 @@ final class RocksTuning implements AutoCloseable {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setFilterPolicy(filter);
-        options = withoutRewriteOfLastLevel()
+        options = withoutSetters()
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(MEMORY_TABLE_BYTES)
@@ -113,14 +116,17 @@ final class RocksTuning implements AutoCloseable {
     }
 
     /**
-     * RocksDB would rewrite each table that is added to its last level, only to remove its sequence numbers.
-     * {@link RocksReclaim} rewrites those with deleted data. The option has no setter.
+     * Returns the options that have no setter: the cache of values, and no rewrites of the last level.
+     *
+     * <p>RocksDB would rewrite each table that is added to its last level, only to remove its sequence numbers.
+     * {@link RocksReclaim} rewrites those with deleted data.
      */
-    private static Options withoutRewriteOfLastLevel() {
-        Properties never = new Properties();
-        never.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
+    private static Options withoutSetters() {
+        Properties properties = new Properties();
+        properties.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
+        properties.setProperty("blob_cache", Long.toString(VALUE_CACHE_BYTES));
         try (DBOptions database = new DBOptions();
-                ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(never)) {
+                ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties)) {
             return new Options(database, family);
         }
     }
