@@ -13,27 +13,17 @@ import org.rocksdb.CompactionPriority;
 import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
-import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
- * The options of RocksDB. One store uses about 32 MiB of native memory for a cache that also holds indexes and filters,
- * up to 128 MiB for values that were read, and up to 64 MiB for memory tables.
+ * The options of RocksDB. One store uses about 32 MiB of native memory for a cache of its tables, up to 128 MiB for
+ * values that were read, and up to 64 MiB for memory tables.
  */
 final class RocksTuning implements AutoCloseable {
     private static final long CACHE_BYTES = 32L << 20;
-
-    /**
-     * Four cache shards. The default for this size is 64 shards of half a MiB, in which filters evict each other; a put
-     * then takes five times as long.
-     */
-    private static final int CACHE_SHARD_BITS = 2;
-
-    /** The part of the cache that is reserved for indexes and filters. */
-    private static final double INDEX_SHARE = 0.6;
 
     /** Reading a value from its file costs a system call, a checksum and a decompression. */
     private static final long VALUE_CACHE_BYTES = 128L << 20;
@@ -62,7 +52,7 @@ final class RocksTuning implements AutoCloseable {
     private static final Pattern FILE_HANDLES = Pattern.compile("Max open files +(\\d{1,9})");
     private static final long LOG_FILE_BYTES = 1L << 20;
 
-    private final LRUCache cache = new LRUCache(CACHE_BYTES, CACHE_SHARD_BITS, false, INDEX_SHARE);
+    private final LRUCache cache = new LRUCache(CACHE_BYTES);
     private final BloomFilter filter = new BloomFilter(10);
     private final CompressionOptions compression = new CompressionOptions().setLevel(COMPRESSION_LEVEL);
 
@@ -74,13 +64,7 @@ final class RocksTuning implements AutoCloseable {
     RocksTuning() {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
-                .setBlockSize(8 << 10)
-                .setCacheIndexAndFilterBlocks(true)
-                .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
-                // The indexes and filters of a large store exceed the cache. A read then loads only small parts.
-                .setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setPartitionFilters(true)
+                .setBlockSize(4 << 10)
                 .setFilterPolicy(filter);
         options = withoutSetters()
                 .setCreateIfMissing(true)
