@@ -20,9 +20,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -138,7 +141,9 @@ class WatchesTest {
         // A garbage collection may end the sharing at any time.
         for (int i = 0; i < 100; i++) {
             apply(put("a", 1_000));
-            shared += first.poll(MEBIBYTE) == second.poll(MEBIBYTE) ? 1 : 0;
+            Set<WatchBatch> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+            distinct.add(first.poll(MEBIBYTE));
+            shared += distinct.add(second.poll(MEBIBYTE)) ? 0 : 1;
         }
         assertThat(shared).isGreaterThan(50);
     }
