@@ -221,6 +221,21 @@ class SnapshotTest {
         assertRefused(Arrays.copyOf(snapshot, snapshot.length + 1), 7, "more data follows its end");
     }
 
+    /** A backup that passes its check must be restorable. */
+    @Test
+    void aCheckRejectsAnEventWithoutItsVersion() throws IOException {
+        try (KeyValueStore store = KeyValueStore.inMemory()) {
+            store.apply(1, 1, KvCommands.encode(Requests.put("z", "1")));
+            store.batchApplied(1);
+            byte[] intact = snapshot(store);
+            // The key of the only event precedes the end of the stream, which has ten bytes.
+            byte[] damaged = changed(intact, intact.length - 11, 'y');
+            assertThatThrownBy(() -> StateSummary.read(new ByteArrayInputStream(damaged)))
+                    .hasMessageContaining("contradict");
+            assertRefused(damaged, 1, "has no version");
+        }
+    }
+
     private static byte[] changed(byte[] snapshot, int at, int value) {
         byte[] copy = snapshot.clone();
         copy[at] = (byte) value;

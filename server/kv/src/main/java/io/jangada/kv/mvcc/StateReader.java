@@ -63,7 +63,11 @@ public final class StateReader {
                 throw damaged("it has revision " + meta.revision() + " and compact revision " + meta.compactRevision());
             }
             if (target == null) {
-                records((key, value) -> {});
+                EventCheck events = new EventCheck(meta);
+                records(events::add);
+                if (!events.passes()) {
+                    throw damaged("its events and its versions contradict each other");
+                }
             } else {
                 RecordImport imported = new RecordImport(target, meta.applied(index, term));
                 records(imported::add);

@@ -113,9 +113,11 @@ public final class Views {
 
     /** Records that the snapshots of this store consist of files. */
     public void markUseOfFiles() {
-        Batch batch = new Batch();
-        batch.put(RecordKeys.USES_FILES, new byte[0]);
-        engine.write(batch);
+        if (!usesFiles()) {
+            Batch batch = new Batch();
+            batch.put(RecordKeys.USES_FILES, new byte[0]);
+            engine.write(batch);
+        }
     }
 
     /** Records that all changes before this revision were removed from the engine. Only for the compaction's thread. */

@@ -93,9 +93,10 @@ final class CountingWorker implements AutoCloseable {
     void finish() throws Exception {
         stopped = true;
         end.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        // grpc-java reports UNKNOWN if the connection to the killed server ends while it writes a request.
         assertThat(failures)
                 .as("errors of %s", name)
-                .allMatch(text -> text.matches("(?is).*(unavailable|ConnectionFailedError).*"));
+                .allMatch(text -> text.matches("(?is).*(unavailable|ConnectionFailedError|UNKNOWN: channel closed).*"));
         List<String> numbers = LongStream.rangeClosed(1, written.get())
                 .mapToObj(Long::toString)
                 .toList();
