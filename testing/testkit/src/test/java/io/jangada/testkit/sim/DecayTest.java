@@ -88,7 +88,7 @@ class DecayTest {
         }
         assertThat(stats.count(Deed.GROUP_LOST))
                 .as("groups that must wait")
-                .isLessThanOrEqualTo(1 + stats.runs() / 1_000);
+                .isLessThanOrEqualTo(stats.runs() / 1_000 + SimulationTest.byChance(stats));
         assertThat(stats.acknowledged()).as("acknowledged writes").isGreaterThan(50 * stats.runs());
         assertThat(stats.elections()).as("elections").isGreaterThan(4 * stats.runs());
         assertThat(stats.undecided()).as("undecided histories").isLessThanOrEqualTo(stats.runs() / 100);

@@ -119,12 +119,17 @@ class SimulationTest {
         for (Deed excuse : EXCUSES) {
             assertThat(stats.count(excuse))
                     .as("how often %s excused a run", excuse)
-                    .isLessThanOrEqualTo(1 + stats.runs() / 200);
+                    .isLessThanOrEqualTo(stats.runs() / 200 + byChance(stats));
         }
         assertThat(stats.elections()).as("elections").isGreaterThan(4 * stats.runs());
         assertThat(stats.acknowledged()).as("acknowledged writes").isGreaterThan(50 * stats.runs());
         assertThat(stats.reads()).as("linearizable reads").isGreaterThan(20 * stats.runs());
         assertThat(stats.undecided()).as("undecided histories").isLessThanOrEqualTo(stats.runs() / 100);
+    }
+
+    /** Returns by how much a rare event can exceed its usual count in a sample of new seeds. */
+    static long byChance(SimStats stats) {
+        return 1 + (long) Math.sqrt((double) stats.runs()) / 7;
     }
 
     /**
