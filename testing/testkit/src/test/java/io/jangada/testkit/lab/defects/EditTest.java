@@ -46,7 +46,7 @@ class EditTest {
                 .hasMessageContaining("keeps or removes no line");
     }
 
-    /** The tests that compile and run the changes are slow, so this one reports a change that no longer fits. */
+    /** The tests that compile and run the changes are slow, so this one reports a change that does not apply. */
     @Test
     void allChangesFitTheSources() throws IOException {
         Path resources = Path.of("src/test/resources");
