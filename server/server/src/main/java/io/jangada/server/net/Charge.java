@@ -76,10 +76,15 @@ public final class Charge implements AutoCloseable {
 
     /** Releases all bytes of a use, and returns their number. */
     public long release(Use use) {
+        return set(use, 0);
+    }
+
+    /** Replaces the bytes of a use without a check, and returns their previous number. */
+    long set(Use use, long bytes) {
         synchronized (budget) {
-            long bytes = closed ? 0 : holdings.of(use);
-            add(use, -bytes);
-            return bytes;
+            long before = closed ? 0 : holdings.of(use);
+            add(use, bytes - before);
+            return before;
         }
     }
 
@@ -162,9 +167,8 @@ public final class Charge implements AutoCloseable {
     public Charge detachWork() {
         synchronized (budget) {
             Charge work = account.charge(limit -> {});
-            long bytes = closed ? 0 : holdings.of(Use.WORK);
-            work.add(Use.WORK, bytes);
-            add(Use.WORK, -bytes);
+            work.add(Use.WORK, closed ? 0 : holdings.of(Use.WORK));
+            release(Use.WORK);
             return work;
         }
     }

@@ -13,8 +13,8 @@ import java.util.Queue;
  * also limits the memory and the time for incomplete headers. Used on the event loop of the connection.
  */
 final class Input extends ChannelDuplexHandler {
-    /** The codec may hold a frame or ordinary headers without a charge. */
-    private static final long FREE_BYTES = 32 << 10;
+    /** A busy connection always has a part of a frame or of ordinary headers. Only more can be a stalled request. */
+    private static final long ORDINARY_BYTES = 32 << 10;
 
     /** Short headers of HTTP/1.1 need objects of this many times their size. */
     private static final int HEADER_GROWTH = 16;
@@ -27,7 +27,6 @@ final class Input extends ChannelDuplexHandler {
     private final Queue<ByteBuf> unread = new ArrayDeque<>(2);
 
     private long heldBytes;
-    private long chargedBytes;
     private boolean http2;
     private boolean timed;
     private boolean suspended;
@@ -112,11 +111,11 @@ final class Input extends ChannelDuplexHandler {
             heldBytes += (long) size * (http2 ? 1 : HEADER_GROWTH);
             boolean whole = size == unread.element().readableBytes();
             context.fireChannelRead(whole ? unread.remove() : unread.element().readRetainedSlice(size));
-            long bytes = Math.max(0, heldBytes - FREE_BYTES);
-            codec.setReceiving(bytes > 0);
-            codec.add(Use.REQUESTS, bytes - chargedBytes);
-            chargedBytes = bytes;
+            codec.setReceiving(heldBytes > ORDINARY_BYTES);
+            codec.set(Use.REQUESTS, heldBytes);
         }
+        // As requests, these bytes would wait for their own memory.
+        codec.set(Use.LASTING, unread.stream().mapToLong(ByteBuf::capacity).sum());
         channel.config().setAutoRead(unread.isEmpty());
         context.fireChannelReadComplete();
     }

@@ -37,6 +37,10 @@ class Http2SessionTest {
 
     private void send(Http2Frames frames) {
         channel.writeInbound(Unpooled.wrappedBuffer(frames.toByteArray()));
+        passAll();
+    }
+
+    private void passAll() {
         while (channel.isOpen() && !channel.config().isAutoRead()) {
             channel.runPendingTasks();
         }
@@ -52,6 +56,33 @@ class Http2SessionTest {
         send(new Http2Frames().begin().headers(1, "KV/Put"));
         send(new Http2Frames().request(1, new byte[0]));
         assertThat(channel.runScheduledPendingTasks()).isNegative();
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void anIncompleteFrameIsCharged() {
+        serve(exchange -> Exchange.Listener.NONE);
+        send(new Http2Frames().begin().headers(1, "KV/Put"));
+        long before = budget.usedBytes(ClientBudget.Use.REQUESTS);
+        byte[] frame = new Http2Frames().data(1, new byte[16_000]).toByteArray();
+        channel.writeInbound(Unpooled.wrappedBuffer(frame, 0, 10_000));
+        passAll();
+        assertThat(budget.usedBytes(ClientBudget.Use.REQUESTS) - before).isEqualTo(10_000);
+        Input.closeNow(channel);
+        channel.finishAndReleaseAll();
+        assertThat(budget.usedBytes(ClientBudget.Use.REQUESTS)).isZero();
+    }
+
+    @Test
+    void bytesThatWaitForMemoryAreCharged() {
+        serve(exchange -> Exchange.Listener.NONE);
+        send(new Http2Frames().begin().headers(1, "KV/Put"));
+        Account other = Objects.requireNonNull(budget.open(InetAddress.getLoopbackAddress(), task -> {}));
+        other.charge(limit -> {}).add(ClientBudget.Use.REQUESTS, budget.limitBytes());
+        long before = budget.usedBytes(ClientBudget.Use.LASTING);
+        byte[] frame = new Http2Frames().data(1, new byte[16_000]).toByteArray();
+        channel.writeInbound(Unpooled.wrappedBuffer(frame));
+        assertThat(budget.usedBytes(ClientBudget.Use.LASTING) - before).isEqualTo(frame.length);
         channel.finishAndReleaseAll();
     }
 
