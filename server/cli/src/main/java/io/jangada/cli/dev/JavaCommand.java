@@ -31,9 +31,9 @@ final class JavaCommand {
         }
         command.addAll(archiveOptions(System.getProperty("jangada.server.archive", "")));
         String own = System.getenv("JANGADA_JAVA_OPTS");
-        // This collector has the lowest overhead. Java rejects two collectors, so the user's choice replaces it.
-        if (own == null || !own.matches("(?s).*-XX:\\+Use(G1|Parallel|Z|Shenandoah|Epsilon)GC.*")) {
-            command.add("-XX:+UseSerialGC");
+        // Long pauses would cause elections. Java rejects two collectors, so the user's choice replaces it.
+        if (own == null || !own.matches("(?s).*-XX:\\+Use(Serial|G1|Parallel|Z|Shenandoah|Epsilon)GC.*")) {
+            command.addAll(List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
         }
         if (own != null && !own.isBlank()) {
             command.addAll(List.of(own.strip().split("\\s+", -1)));

@@ -35,7 +35,7 @@ final class StartScriptTest {
 
     @Test
     void theUserMayChooseTheGarbageCollector() {
-        succeeds(StartScript.command("server", "--version"), "JANGADA_JAVA_OPTS=-Xmx1g -XX:+UseG1GC");
+        succeeds(StartScript.command("server", "--version"), "JANGADA_JAVA_OPTS=-Xmx1g -XX:+UseSerialGC");
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class ServerCommand {
     /** Returns the command of {@code jangada} with these arguments, for tests that need a process of its own. */
     public static List<String> jangada(String... words) {
         String classPath = packaged("cli").map(Path::toString).orElseGet(ServerCommand::testClassPath);
-        List<String> command = new ArrayList<>(List.of(java(), "-Xmx128m", "-XX:+UseSerialGC", SHORT_RUN));
+        List<String> command = new ArrayList<>(List.of(java(), "-Xmx128m", "-XX:+UseG1GC", SHORT_RUN));
         command.addAll(List.of("-cp", classPath, CLI_MAIN));
         command.addAll(List.of(words));
         return command;
