@@ -17,7 +17,7 @@ final class WatchModel {
     private final Bytes key;
     private final Bytes end;
     private final boolean previous;
-    private final Watch watch;
+    private Watch watch;
     private final AtomicBoolean called = new AtomicBoolean();
     /** All changes in the range before this revision were delivered. */
     private long next;
@@ -35,6 +35,12 @@ final class WatchModel {
         this.previous = previous;
         this.next = start > 0 ? start : oracle.revision() + 1;
         this.watch = watches.open(key, end, start, previous, () -> called.set(true));
+    }
+
+    /** Continues after the last delivered change, as a client does on a new connection. */
+    void resume(Watches watches) {
+        watch = watches.open(key, end, next, previous, () -> called.set(true));
+        waiting = false;
     }
 
     boolean hasEnded() {

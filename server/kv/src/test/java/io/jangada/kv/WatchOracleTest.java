@@ -2,7 +2,6 @@ package io.jangada.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
 import java.io.ByteArrayInputStream;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares the changes that watches deliver with those of {@link NaiveStore}, for random commands, ranges, start
- * revisions, compactions and restored snapshots. A failure prints the seed.
+ * revisions, compactions, restored snapshots and kills. A failure prints the seed.
  */
 class WatchOracleTest {
     private static final int STEPS = 200;
@@ -37,7 +36,9 @@ class WatchOracleTest {
         private final Deque<Runnable> publications = new ArrayDeque<>();
         private final boolean delayed;
         private final List<WatchModel> watches = new ArrayList<>();
-        private final KeyValueStore store;
+        private final List<byte[]> log = new ArrayList<>();
+        private KillableEngine engine = new KillableEngine();
+        private KeyValueStore store;
         private final KeyValueStore leader = KeyValueStore.inMemory();
         private long index;
         private int ended;
@@ -46,8 +47,12 @@ class WatchOracleTest {
             this.seed = seed;
             this.random = new RandomRequests(seed);
             this.delayed = seed % 2 == 1;
-            this.store = KeyValueStore.open(
-                    new MemoryEngine(),
+            this.store = start();
+        }
+
+        private KeyValueStore start() {
+            return KeyValueStore.open(
+                    engine,
                     new StoreThreads(Runnable::run, delayed ? publications::add : Runnable::run, () -> {}, false),
                     System::nanoTime);
         }
@@ -62,6 +67,8 @@ class WatchOracleTest {
                 } else if (dice == 12 && random.nextInt(3) == 0) {
                     apply(random.nextInt(20), false);
                     store.restore(index, 1, new ByteArrayInputStream(SnapshotTest.snapshot(leader)));
+                } else if (dice == 14 && random.nextInt(3) == 0) {
+                    killAndRestart();
                 } else if (dice == 13) {
                     publish();
                 } else if (!watches.isEmpty()) {
@@ -74,6 +81,7 @@ class WatchOracleTest {
                     poll(watch);
                 }
             }
+            assertThat(store.stateHash()).as("seed %d", seed).isEqualTo(leader.stateHash());
             store.close();
             leader.close();
             return ended;
@@ -84,6 +92,7 @@ class WatchOracleTest {
                 KvRequest request = random.command(oracle.revision());
                 byte[] command = KvCommands.encode(request);
                 index++;
+                log.add(command);
                 oracle.apply(index, request);
                 leader.apply(index, 1, command);
                 if (everywhere) {
@@ -94,6 +103,19 @@ class WatchOracleTest {
             if (everywhere) {
                 store.batchApplied(index, 1);
             }
+        }
+
+        /** The clients resume their watches before the store has applied the lost commands again. */
+        private void killAndRestart() {
+            engine = engine.afterKill(random);
+            publications.clear();
+            store = start();
+            watches.forEach(watch -> watch.resume(store.watches()));
+            for (long next = store.lastApplied() + 1; next <= index; next++) {
+                store.apply(next, 1, log.get((int) next - 1));
+                store.batchApplied(next, 1);
+            }
+            assertThat(store.stateHash()).as("seed %d", seed).isEqualTo(leader.stateHash());
         }
 
         private void open() {
