@@ -2,11 +2,13 @@ package io.jangada.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.PutRequest;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,6 +62,30 @@ class SpaceReclaimTest {
             assertThat(store.reclaimSpace().join()).isTrue();
             assertThat(store.sizeBytes()).isLessThan(700_000);
             assertThat(tablesAbove(folder, 600_000)).hasSize(1).isEqualTo(kept);
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void damageInAFileThatIsEmptiedIsReported(@TempDir Path folder) throws IOException {
+        try (KeyValueStore store = KeyValueStore.onDisk(folder)) {
+            for (String key : List.of("a", "b")) {
+                byte[] value = new byte[300_000];
+                new Random(1).nextBytes(value);
+                apply(store, new PutRequest(Bytes.of(key), Bytes.wrap(value), 0, false, false, false));
+            }
+            store.flush();
+            try (RandomAccessFile values =
+                    new RandomAccessFile(tablesAbove(folder, 600_000).get(0).toFile(), "rw")) {
+                values.seek(400_000);
+                values.writeLong(1);
+            }
+            CompletableFuture<EngineException> damage = new CompletableFuture<>();
+            store.whenDamaged(damage::complete);
+            apply(store, Requests.delete("a"));
+            apply(store, new CompactRequest(store.revision(), true));
+            assertThat(store.reclaimSpace().join()).isFalse();
+            assertThat(damage.getNow(null)).hasMessageContaining("checksum mismatch");
         }
     }
 

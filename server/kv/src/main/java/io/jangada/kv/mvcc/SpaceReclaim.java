@@ -2,6 +2,7 @@ package io.jangada.kv.mvcc;
 
 import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.EngineException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +74,7 @@ final class SpaceReclaim {
                 pressure.reclaimed();
             }
         } catch (EngineException e) {
+            views.report(e);
             LOG.warn(
                     "cannot free the disk space of deleted data in {}; the next compaction tries again",
                     engine.place(),
@@ -91,18 +93,15 @@ final class SpaceReclaim {
         return false;
     }
 
-    private interface Attempt {
-        boolean succeeds();
-    }
-
-    private boolean attempt(Attempt attempt) {
+    private boolean attempt(BooleanSupplier attempt) {
         boolean done;
         try {
             boolean prepared = engine.prepareReclaim();
             views.refresh();
-            done = prepared && attempt.succeeds();
+            done = prepared && attempt.getAsBoolean();
             keptForReaders = done && !tryFinish();
         } catch (EngineException e) {
+            views.report(e);
             LOG.warn(
                     "cannot free the disk space of deleted data in {}; the store tries again later", engine.place(), e);
             return false;

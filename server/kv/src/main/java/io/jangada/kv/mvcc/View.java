@@ -27,7 +27,13 @@ public final class View implements State, AutoCloseable {
      * @param whenDamaged receives the failure of a read that has found damage
      * @param whenFree runs when the last holder of a view has closed it
      */
-    record Owner(String place, HistoryHolds holds, Consumer<EngineException> whenDamaged, Runnable whenFree) {}
+    record Owner(String place, HistoryHolds holds, Consumer<EngineException> whenDamaged, Runnable whenFree) {
+        void report(EngineException failure) {
+            if (failure.damage() != null) {
+                whenDamaged.accept(failure);
+            }
+        }
+    }
 
     /** Takes over the snapshot, and holds the history from the compact revision on. */
     View(Snapshot records, Meta meta, Index index, Owner owner) {
@@ -86,9 +92,7 @@ public final class View implements State, AutoCloseable {
             }
             return Bytes.wrap(value);
         } catch (EngineException e) {
-            if (e.damage() != null) {
-                owner.whenDamaged().accept(e);
-            }
+            owner.report(e);
             throw e;
         }
     }

@@ -57,6 +57,11 @@ public final class Views {
         }
     }
 
+    /** Passes on a failure if its cause is damaged data. */
+    void report(EngineException failure) {
+        owner.report(failure);
+    }
+
     HistoryHolds holds() {
         return owner.holds();
     }
