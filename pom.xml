@@ -63,6 +63,7 @@
     <logback.version>1.5.18</logback.version>
     <micrometer.version>1.16.2</micrometer.version>
     <netty.version>4.2.15.Final</netty.version>
+    <pcollections.version>4.0.2</pcollections.version>
     <nullaway.version>0.12.15</nullaway.version>
     <protobuf.version>3.25.8</protobuf.version>
     <palantir-format.version>2.80.0</palantir-format.version>
@@ -213,6 +214,11 @@
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -50,21 +50,9 @@ public final class DeferredResponses {
 
     /** Returns whether the response to a request can contain data, in any branch. */
     public static boolean mayHaveData(KvRequest request) {
-        if (request instanceof TxnRequest txn) {
-            return mayHaveData(txn.success()) || mayHaveData(txn.failure());
-        }
-        return request instanceof RangeRequest
-                || (request instanceof PutRequest put && put.prevKv())
-                || (request instanceof DeleteRangeRequest delete && delete.prevKv());
-    }
-
-    private static boolean mayHaveData(List<KvRequest> branch) {
-        for (KvRequest step : branch) {
-            if (mayHaveData(step)) {
-                return true;
-            }
-        }
-        return false;
+        return request.hasOperation(step -> step instanceof RangeRequest
+                || (step instanceof PutRequest put && put.prevKv())
+                || (step instanceof DeleteRangeRequest delete && delete.prevKv()));
     }
 
     /**

@@ -9,29 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One engine of a store, with its views and its compaction. A restore replaces the current generation by a new one. */
-final class Generation {
-    private final Engine engine;
-    private final Views views;
-    private final PhysicalCompaction compaction;
-
-    Generation(Engine engine, Views views, PhysicalCompaction compaction) {
-        this.engine = engine;
-        this.views = views;
-        this.compaction = compaction;
-    }
-
-    Engine engine() {
-        return engine;
-    }
-
-    Views views() {
-        return views;
-    }
-
-    PhysicalCompaction compaction() {
-        return compaction;
-    }
-
+record Generation(Engine engine, Views views, PhysicalCompaction compaction) {
     /** Returns the current view, which the caller must close; null if this generation was replaced or closed. */
     @Nullable
     View acquire() {

@@ -9,6 +9,8 @@ import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.Compare;
+import io.jangada.kv.model.Compare.Result;
+import io.jangada.kv.model.Compare.Target;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.LeaseGrantRequest;
@@ -16,6 +18,8 @@ import io.jangada.kv.model.LeaseRenewRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.RangeRequest;
+import io.jangada.kv.model.RangeRequest.SortOrder;
+import io.jangada.kv.model.RangeRequest.SortTarget;
 import io.jangada.kv.model.StateMarkRequest;
 import io.jangada.kv.model.StateReportRequest;
 import io.jangada.kv.model.TxnRequest;
@@ -56,6 +60,15 @@ public final class KvCommands {
     private static final int COUNT_ONLY = 4;
     private static final int RAISE = 1;
     private static final int REPORT = 1;
+
+    /** The code of a constant is its position in one of these lists. */
+    private static final List<Result> RESULTS = List.of(Result.EQUAL, Result.GREATER, Result.LESS, Result.NOT_EQUAL);
+
+    private static final List<Target> TARGETS =
+            List.of(Target.VERSION, Target.CREATE, Target.MOD, Target.VALUE, Target.LEASE);
+    private static final List<SortOrder> ORDERS = List.of(SortOrder.NONE, SortOrder.ASCEND, SortOrder.DESCEND);
+    private static final List<SortTarget> SORT_TARGETS =
+            List.of(SortTarget.KEY, SortTarget.VERSION, SortTarget.CREATE, SortTarget.MOD, SortTarget.VALUE);
 
     private KvCommands() {}
 
@@ -205,7 +218,7 @@ public final class KvCommands {
         }
     }
 
-    private static boolean isAllowedInTxn(KvRequest request) {
+    static boolean isAllowedInTxn(KvRequest request) {
         return request instanceof PutRequest
                 || request instanceof DeleteRangeRequest
                 || request instanceof RangeRequest
@@ -213,8 +226,8 @@ public final class KvCommands {
     }
 
     private static void compare(CommandWriter out, Compare compare) {
-        out.octet(resultCode(compare.result()));
-        out.octet(targetCode(compare.target()));
+        out.octet(RESULTS.indexOf(compare.result()));
+        out.octet(TARGETS.indexOf(compare.target()));
         out.bytes(compare.key());
         out.bytes(compare.rangeEnd());
         out.number(compare.number());
@@ -230,8 +243,8 @@ public final class KvCommands {
         out.bytes(range.rangeEnd());
         out.number(range.limit());
         out.number(range.revision());
-        out.octet(orderCode(range.sortOrder()));
-        out.octet(sortTargetCode(range.sortTarget()));
+        out.octet(ORDERS.indexOf(range.sortOrder()));
+        out.octet(SORT_TARGETS.indexOf(range.sortTarget()));
         out.number(range.minModRevision());
         out.number(range.maxModRevision());
         out.number(range.minCreateRevision());
@@ -323,23 +336,8 @@ public final class KvCommands {
     }
 
     private static Compare compare(CommandReader in) {
-        Compare.Result result =
-                switch (in.octet()) {
-                    case 0 -> Compare.Result.EQUAL;
-                    case 1 -> Compare.Result.GREATER;
-                    case 2 -> Compare.Result.LESS;
-                    case 3 -> Compare.Result.NOT_EQUAL;
-                    default -> throw in.wrong("unknown result of a comparison");
-                };
-        Compare.Target target =
-                switch (in.octet()) {
-                    case 0 -> Compare.Target.VERSION;
-                    case 1 -> Compare.Target.CREATE;
-                    case 2 -> Compare.Target.MOD;
-                    case 3 -> Compare.Target.VALUE;
-                    case 4 -> Compare.Target.LEASE;
-                    default -> throw in.wrong("unknown target of a comparison");
-                };
+        Result result = constant(in, RESULTS, "result of a comparison");
+        Target target = constant(in, TARGETS, "target of a comparison");
         return new Compare(result, target, in.bytes(), in.bytes(), in.number(), in.bytes());
     }
 
@@ -350,8 +348,8 @@ public final class KvCommands {
                 in.bytes(),
                 in.number(),
                 in.number(),
-                order(in),
-                sortTarget(in),
+                constant(in, ORDERS, "sort order"),
+                constant(in, SORT_TARGETS, "sort target"),
                 (flags & SERIALIZABLE) != 0,
                 (flags & KEYS_ONLY) != 0,
                 (flags & COUNT_ONLY) != 0,
@@ -361,60 +359,11 @@ public final class KvCommands {
                 in.number());
     }
 
-    private static RangeRequest.SortOrder order(CommandReader in) {
-        return switch (in.octet()) {
-            case 0 -> RangeRequest.SortOrder.NONE;
-            case 1 -> RangeRequest.SortOrder.ASCEND;
-            case 2 -> RangeRequest.SortOrder.DESCEND;
-            default -> throw in.wrong("unknown sort order");
-        };
-    }
-
-    private static RangeRequest.SortTarget sortTarget(CommandReader in) {
-        return switch (in.octet()) {
-            case 0 -> RangeRequest.SortTarget.KEY;
-            case 1 -> RangeRequest.SortTarget.VERSION;
-            case 2 -> RangeRequest.SortTarget.CREATE;
-            case 3 -> RangeRequest.SortTarget.MOD;
-            case 4 -> RangeRequest.SortTarget.VALUE;
-            default -> throw in.wrong("unknown sort target");
-        };
-    }
-
-    private static int resultCode(Compare.Result result) {
-        return switch (result) {
-            case EQUAL -> 0;
-            case GREATER -> 1;
-            case LESS -> 2;
-            case NOT_EQUAL -> 3;
-        };
-    }
-
-    private static int targetCode(Compare.Target target) {
-        return switch (target) {
-            case VERSION -> 0;
-            case CREATE -> 1;
-            case MOD -> 2;
-            case VALUE -> 3;
-            case LEASE -> 4;
-        };
-    }
-
-    private static int orderCode(RangeRequest.SortOrder order) {
-        return switch (order) {
-            case NONE -> 0;
-            case ASCEND -> 1;
-            case DESCEND -> 2;
-        };
-    }
-
-    private static int sortTargetCode(RangeRequest.SortTarget target) {
-        return switch (target) {
-            case KEY -> 0;
-            case VERSION -> 1;
-            case CREATE -> 2;
-            case MOD -> 3;
-            case VALUE -> 4;
-        };
+    private static <T> T constant(CommandReader in, List<T> constants, String name) {
+        int code = in.octet();
+        if (code >= constants.size()) {
+            throw in.wrong("unknown " + name);
+        }
+        return constants.get(code);
     }
 }

@@ -67,12 +67,8 @@ public final class RequestRules {
         for (KvRequest step : branch) {
             if (step instanceof TxnRequest nested) {
                 checkTxn(nested, budget);
-            } else if (step instanceof PutRequest put) {
-                checkPut(put);
-            } else if (step instanceof DeleteRangeRequest delete) {
-                requireKey(delete.key().isEmpty());
-            } else if (step instanceof RangeRequest range) {
-                requireKey(range.key().isEmpty());
+            } else if (KvCommands.isAllowedInTxn(step)) {
+                check(step);
             } else {
                 throw new KvException(KvError.KEY_NOT_FOUND);
             }

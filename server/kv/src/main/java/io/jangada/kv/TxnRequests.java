@@ -9,7 +9,6 @@ import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.kv.mvcc.DeletionSize;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Properties of requests that decide whether they are proposed or read. */
 public final class TxnRequests {
@@ -17,16 +16,12 @@ public final class TxnRequests {
 
     /** Returns whether no branch of the transaction can change anything, so that it can be read instead of proposed. */
     public static boolean isReadOnly(TxnRequest request) {
-        return all(request, range -> true);
+        return !request.hasOperation(step -> !(step instanceof RangeRequest));
     }
 
     /** Returns whether the request is a put, a new lease, or a transaction with a put in any branch. */
     public static boolean puts(KvRequest request) {
-        if (request instanceof TxnRequest txn) {
-            return txn.success().stream().anyMatch(TxnRequests::puts)
-                    || txn.failure().stream().anyMatch(TxnRequests::puts);
-        }
-        return request instanceof PutRequest || request instanceof LeaseGrantRequest;
+        return request.hasOperation(step -> step instanceof PutRequest || step instanceof LeaseGrantRequest);
     }
 
     /**
@@ -42,7 +37,8 @@ public final class TxnRequests {
      * node is recent enough. A transaction that only compares is not serializable: it compares with the current state.
      */
     public static boolean isSerializable(TxnRequest request) {
-        return all(request, RangeRequest::serializable) && reads(request);
+        return !request.hasOperation(step -> !(step instanceof RangeRequest range && range.serializable()))
+                && request.hasOperation(step -> step instanceof RangeRequest);
     }
 
     /**
@@ -70,34 +66,5 @@ public final class TxnRequests {
             }
         }
         return scans;
-    }
-
-    private static boolean reads(TxnRequest request) {
-        return reads(request.success()) || reads(request.failure());
-    }
-
-    private static boolean reads(List<KvRequest> branch) {
-        for (KvRequest step : branch) {
-            if (step instanceof RangeRequest || (step instanceof TxnRequest txn && reads(txn))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean all(TxnRequest request, Predicate<RangeRequest> accepted) {
-        return all(request.success(), accepted) && all(request.failure(), accepted);
-    }
-
-    private static boolean all(List<KvRequest> branch, Predicate<RangeRequest> accepted) {
-        for (KvRequest step : branch) {
-            boolean fits = step instanceof RangeRequest range
-                    ? accepted.test(range)
-                    : step instanceof TxnRequest txn && all(txn, accepted);
-            if (!fits) {
-                return false;
-            }
-        }
-        return true;
     }
 }

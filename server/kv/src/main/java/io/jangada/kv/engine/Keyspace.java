@@ -2,7 +2,7 @@ package io.jangada.kv.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/** An ordered map from bytes to bytes. RecordKeys are compared byte by byte as unsigned numbers. */
+/** An ordered map from bytes to bytes. Keys are compared byte by byte as unsigned numbers. */
 public interface Keyspace {
 
     /** Returns the value of the key, or null. Do not modify the array. */

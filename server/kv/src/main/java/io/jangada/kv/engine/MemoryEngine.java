@@ -1,11 +1,16 @@
 package io.jangada.kv.engine;
 
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /** An engine that keeps all data in memory only, for simulations and tests. Deterministic. */
 public final class MemoryEngine implements Engine {
-    private volatile SortedTree tree = SortedTree.EMPTY;
+    private volatile TreePMap<byte[], byte[]> tree = TreePMap.empty(Arrays::compareUnsigned);
     private volatile long bytes;
 
     @Override
@@ -20,7 +25,7 @@ public final class MemoryEngine implements Engine {
 
     @Override
     public synchronized void write(Batch batch) {
-        SortedTree next = tree;
+        TreePMap<byte[], byte[]> next = tree;
         long size = bytes;
         for (int i = 0; i < batch.size(); i++) {
             byte[] key = batch.keyAt(i);
@@ -31,9 +36,9 @@ public final class MemoryEngine implements Engine {
             }
             if (value != null) {
                 size += key.length + value.length;
-                next = next.with(key, value);
+                next = next.plus(key, value);
             } else if (old != null) {
-                next = next.without(key);
+                next = next.minus(key);
             }
         }
         tree = next;
@@ -68,7 +73,7 @@ public final class MemoryEngine implements Engine {
     @Override
     public void close() {}
 
-    private record MemorySnapshot(SortedTree tree) implements Snapshot {
+    private record MemorySnapshot(TreePMap<byte[], byte[]> tree) implements Snapshot {
 
         @Override
         public byte @Nullable [] get(byte[] key) {
@@ -77,7 +82,42 @@ public final class MemoryEngine implements Engine {
 
         @Override
         public Cursor scan(byte[] from, byte[] to) {
-            return tree.scan(from, to);
+            return new MemoryCursor(tree, from, to);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static final class MemoryCursor implements Cursor {
+        private final Iterator<Map.Entry<byte[], byte[]>> entries;
+        private Map.@Nullable Entry<byte[], byte[]> current;
+
+        MemoryCursor(TreePMap<byte[], byte[]> tree, byte[] from, byte[] to) {
+            this.entries = tree.tailMap(from).headMap(to).entrySet().iterator();
+        }
+
+        @Override
+        public boolean next() {
+            current = entries.hasNext() ? entries.next() : null;
+            return current != null;
+        }
+
+        @Override
+        public byte[] key() {
+            return entry().getKey();
+        }
+
+        @Override
+        public byte[] value() {
+            return entry().getValue();
+        }
+
+        private Map.Entry<byte[], byte[]> entry() {
+            if (current == null) {
+                throw new NoSuchElementException("the cursor is not at an entry");
+            }
+            return current;
         }
 
         @Override

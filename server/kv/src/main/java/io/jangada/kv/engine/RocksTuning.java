@@ -56,7 +56,7 @@ final class RocksTuning implements AutoCloseable {
     private final BloomFilter filter = new BloomFilter(10);
     private final CompressionOptions compression = new CompressionOptions().setLevel(COMPRESSION_LEVEL);
 
-    /** A table with keys of two sections would be rewritten wheproperties keys are appended to the first one. */
+    /** A table with keys of two sections would be rewritten whenever keys are appended to the first one. */
     private final SstPartitionerFixedPrefixFactory sections = new SstPartitionerFixedPrefixFactory(1);
 
     private final Options options;

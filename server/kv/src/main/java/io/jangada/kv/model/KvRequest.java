@@ -1,5 +1,7 @@
 package io.jangada.kv.model;
 
+import java.util.function.Predicate;
+
 /** A request to the store. */
 public sealed interface KvRequest
         permits PutRequest,
@@ -20,5 +22,10 @@ public sealed interface KvRequest
     /** Returns the request to execute, without the user on whose behalf that happens. */
     default KvRequest content() {
         return this;
+    }
+
+    /** Returns whether this request matches or, for a transaction, an operation in any of its branches. */
+    default boolean hasOperation(Predicate<KvRequest> wanted) {
+        return wanted.test(this);
     }
 }

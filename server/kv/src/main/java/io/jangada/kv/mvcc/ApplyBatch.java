@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Commands that are applied but not yet written to the engine. Each command sees the changes of those before it;
@@ -108,16 +109,10 @@ public final class ApplyBatch implements AutoCloseable {
         if (request instanceof PutRequest put) {
             KvException.throwIf(
                     put.lease() == 0 || LeaseTable.contains(overlay, put.lease()) ? null : KvError.LEASE_NOT_FOUND);
-            Changes changes = new Changes(draft, meta.revision());
-            KvResponse response = changes.put(put);
-            advance(changes);
-            return response;
+            return change(changes -> changes.put(put));
         }
         if (request instanceof DeleteRangeRequest delete) {
-            Changes changes = new Changes(draft, meta.revision());
-            KvResponse response = changes.delete(delete);
-            advance(changes);
-            return response;
+            return change(changes -> changes.delete(delete));
         }
         if (request instanceof TxnRequest txn) {
             return transact(txn);
@@ -160,12 +155,9 @@ public final class ApplyBatch implements AutoCloseable {
     private KvResponse transact(TxnRequest request) {
         Transaction transaction = Transaction.choose(draft, request);
         KvException.throwIf(transaction.check(draft, meta, lease -> LeaseTable.contains(overlay, lease)));
-        Runnable revert = transaction.needsExistingKeys() ? draft.savepoint() : () -> {};
-        Changes changes = new Changes(draft, meta.revision());
+        Runnable revert = request.hasOperation(Transaction::needsExistingKey) ? draft.savepoint() : () -> {};
         try {
-            KvResponse response = transaction.carryOut(changes);
-            advance(changes);
-            return response;
+            return change(transaction::carryOut);
         } catch (KvException e) {
             // The transaction deletes a key and then puts it with ignore_value. The check before the transaction cannot
             // detect that. etcd crashes here.
@@ -197,12 +189,12 @@ public final class ApplyBatch implements AutoCloseable {
         if (request.renewedAt() != LeaseRevokeRequest.ANY && request.renewedAt() != lease.renewedAt()) {
             return new KvResponse.LeaseRevoke(meta.revision(), false);
         }
-        Changes changes = new Changes(draft, meta.revision());
-        changes.deleteKeysOf(request.id());
         LeaseTable.remove(overlay, request.id());
         leases.put(request.id(), new Lease(request.id(), 0, 0));
-        advance(changes);
-        return new KvResponse.LeaseRevoke(meta.revision(), true);
+        return change(changes -> {
+            changes.deleteKeysOf(request.id());
+            return new KvResponse.LeaseRevoke(changes.revision(), true);
+        });
     }
 
     private KvResponse compact(CompactRequest request) {
@@ -216,8 +208,12 @@ public final class ApplyBatch implements AutoCloseable {
         return new KvResponse.Compact(meta.revision());
     }
 
-    private void advance(Changes changes) {
+    /** Runs an action whose changes share one new revision. */
+    private KvResponse change(Function<Changes, KvResponse> action) {
+        Changes changes = new Changes(draft, meta.revision());
+        KvResponse response = action.apply(changes);
         meta = meta.revised(changes.revision(), meta.compactRevision());
+        return response;
     }
 
     /**

@@ -1,8 +1,6 @@
 package io.jangada.kv.mvcc;
 
 import io.jangada.kv.auth.AuthState;
-import io.jangada.kv.auth.Role;
-import io.jangada.kv.auth.User;
 import io.jangada.kv.encoding.AuthRecords;
 import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.Keyspace;
@@ -56,17 +54,9 @@ public final class AuthTable {
         } else {
             overlay.put(RecordKeys.TOKEN_KEY, tokenKey.array());
         }
-        writeAll(overlay, RecordKeys.USER, Bytes::of, before.users(), after.users(), AuthTable::encode);
-        writeAll(overlay, RecordKeys.ROLE, Bytes::of, before.roles(), after.roles(), AuthTable::encode);
+        writeAll(overlay, RecordKeys.USER, Bytes::of, before.users(), after.users(), AuthRecords::encode);
+        writeAll(overlay, RecordKeys.ROLE, Bytes::of, before.roles(), after.roles(), AuthRecords::encode);
         writeAll(overlay, RecordKeys.TOKEN, id -> id, before.tokens(), after.tokens(), AuthRecords::encode);
-    }
-
-    private static byte[] encode(User user) {
-        return AuthRecords.encode(user);
-    }
-
-    private static byte[] encode(Role role) {
-        return AuthRecords.encode(role);
     }
 
     private static <K, V> void writeAll(

@@ -34,13 +34,7 @@ public final class DeletionSize {
      * Returns whether the request is a deletion, the end of a lease, or a transaction with a deletion in any branch.
      */
     public static boolean deletes(KvRequest request) {
-        return request instanceof DeleteRangeRequest
-                || request instanceof LeaseRevokeRequest
-                || (request instanceof TxnRequest txn && (deletes(txn.success()) || deletes(txn.failure())));
-    }
-
-    private static boolean deletes(List<KvRequest> branch) {
-        return branch.stream().anyMatch(DeletionSize::deletes);
+        return request.hasOperation(step -> step instanceof DeleteRangeRequest || step instanceof LeaseRevokeRequest);
     }
 
     private static long of(KvRequest request, Index index) {

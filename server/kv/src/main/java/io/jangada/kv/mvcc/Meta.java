@@ -199,11 +199,7 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     }
 
     private static void checkFormat(Engine engine, byte[] format) {
-        boolean ours = format.length == MAGIC.length + 4;
-        for (int i = 0; ours && i < MAGIC.length; i++) {
-            ours = format[i] == MAGIC[i];
-        }
-        if (!ours) {
+        if (format.length != MAGIC.length + Integer.BYTES || Arrays.mismatch(format, MAGIC) != MAGIC.length) {
             throw otherProgram(engine);
         }
         int version = RecordKeys.getInt(format, MAGIC.length) & ~FLAGS;

@@ -261,7 +261,7 @@ public final class PhysicalCompaction {
     private void retryUnless(boolean reclaimed) {
         if (!reclaimed && !isStopped()) {
             CompletableFuture.delayedExecutor(MINUTES_TO_RETRY, TimeUnit.MINUTES)
-                    .execute(this::repeatReclaim);
+                    .execute(() -> reclaimSpace());
         }
     }
 
@@ -287,10 +287,6 @@ public final class PhysicalCompaction {
         boolean due = finishDue;
         finishDue = false;
         return due;
-    }
-
-    private void repeatReclaim() {
-        reclaimSpace();
     }
 
     private synchronized boolean isStopped() {

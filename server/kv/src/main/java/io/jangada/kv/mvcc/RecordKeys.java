@@ -1,6 +1,7 @@
 package io.jangada.kv.mvcc;
 
 import io.jangada.kv.model.Bytes;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -45,11 +46,7 @@ final class RecordKeys {
     private RecordKeys() {}
 
     static byte[] current(Bytes key) {
-        byte[] raw = key.array();
-        byte[] out = new byte[1 + raw.length];
-        out[0] = CURRENT;
-        System.arraycopy(raw, 0, out, 1, raw.length);
-        return out;
+        return named(CURRENT, key);
     }
 
     /** Returns whether this record is part of the state of the key-value store, and not about its storage. */
@@ -164,10 +161,7 @@ final class RecordKeys {
     }
 
     static byte[] lease(long id) {
-        byte[] out = new byte[9];
-        out[0] = LEASE;
-        putLong(out, 1, id);
-        return out;
+        return ByteBuffer.allocate(9).put(LEASE).putLong(id).array();
     }
 
     static long idOfLease(byte[] recordKey) {
@@ -183,11 +177,11 @@ final class RecordKeys {
     }
 
     static byte[] alarm(int type, long member) {
-        byte[] out = new byte[10];
-        out[0] = ALARM;
-        out[1] = (byte) type;
-        putLong(out, 2, member);
-        return out;
+        return ByteBuffer.allocate(10)
+                .put(ALARM)
+                .put((byte) type)
+                .putLong(member)
+                .array();
     }
 
     static int typeOfAlarm(byte[] recordKey) {
@@ -239,22 +233,18 @@ final class RecordKeys {
     }
 
     static void putLong(byte[] out, int at, long number) {
-        putInt(out, at, (int) (number >>> 32));
-        putInt(out, at + 4, (int) number);
+        ByteBuffer.wrap(out).putLong(at, number);
     }
 
     static void putInt(byte[] out, int at, int number) {
-        out[at] = (byte) (number >>> 24);
-        out[at + 1] = (byte) (number >>> 16);
-        out[at + 2] = (byte) (number >>> 8);
-        out[at + 3] = (byte) number;
+        ByteBuffer.wrap(out).putInt(at, number);
     }
 
     static long getLong(byte[] in, int at) {
-        return ((long) getInt(in, at) << 32) | (getInt(in, at + 4) & 0xFFFF_FFFFL);
+        return ByteBuffer.wrap(in).getLong(at);
     }
 
     static int getInt(byte[] in, int at) {
-        return (in[at] & 0xFF) << 24 | (in[at + 1] & 0xFF) << 16 | (in[at + 2] & 0xFF) << 8 | (in[at + 3] & 0xFF);
+        return ByteBuffer.wrap(in).getInt(at);
     }
 }

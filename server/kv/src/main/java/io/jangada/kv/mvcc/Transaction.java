@@ -73,20 +73,9 @@ public final class Transaction {
         return put.lease() == 0 || leaseExists.test(put.lease()) ? null : KvError.LEASE_NOT_FOUND;
     }
 
-    private static boolean needsExistingKey(KvRequest request) {
+    /** Returns whether a request is a put that keeps a value or a lease. Only such a step can fail after the check. */
+    static boolean needsExistingKey(KvRequest request) {
         return request instanceof PutRequest put && (put.ignoreValue() || put.ignoreLease());
-    }
-
-    /** Returns whether a put keeps a value or a lease. Only such a step can fail after the check. */
-    boolean needsExistingKeys() {
-        for (Step step : steps) {
-            if (step.nested() == null
-                    ? needsExistingKey(step.request())
-                    : step.nested().needsExistingKeys()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**
