@@ -71,6 +71,7 @@
     <rocksdb.version>10.10.1</rocksdb.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <uplot.version>1.6.30</uplot.version>
     <jetcd.version>0.8.7</jetcd.version>
     <etcd-java.version>0.0.24</etcd-java.version>
 
@@ -224,6 +225,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -83,6 +83,12 @@
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
+      <!-- The charts of the console. The jar has no classes. -->
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
