@@ -1,6 +1,7 @@
 package io.jangada.server.api;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.CompactionResponse;
@@ -11,6 +12,7 @@ import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
+import io.jangada.etcd.rpc.RangeStreamResponse;
 import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.etcd.rpc.TxnResponse;
 import io.jangada.kv.DeferredResponses;
@@ -23,9 +25,11 @@ import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.RangeScan;
+import io.jangada.server.api.StreamedRange.Framing;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.config.ServerLimits;
+import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
@@ -100,19 +104,58 @@ final class KvService extends KVGrpc.KVImplBase {
         call.step(() -> {
             io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
             RequestRules.check(range);
-            Function<LongConsumer, RangeResponse> query =
-                    meter -> access.read(call.caller(), range, () -> encoder.range(store.range(range, meter)));
+            Function<LongConsumer, RangeResponse> query = query(call, range);
             if (range.rangeEnd().isEmpty()) {
                 read(call, range.serializable(), () -> call.onEventLoop(() -> reads.sendNow(call, query)));
             } else if (range.isInKeyOrder() && call.canStream()) {
                 read(
                         call,
                         range.serializable(),
-                        () -> reads.sendRange(call, query, () -> openScan(call, range), headers));
+                        () -> reads.sendRange(call, query, Framing.ONE_MESSAGE, () -> openScan(call, range), headers));
             } else {
                 read(call, range.serializable(), () -> reads.send(call, query));
             }
         });
+    }
+
+    /** Sends a small range as one message, and a large one in parts. All parts show the same revision. */
+    @Override
+    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
+        UnaryCall<RangeStreamResponse> call = UnaryCall.begin("range stream", observer, limits);
+        call.step(() -> {
+            io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
+            RequestRules.check(range);
+            if (!range.isInKeyOrder()) {
+                throw notInStreams("custom sort orders");
+            }
+            if (hasRevisionFilter(request)) {
+                throw notInStreams("revision filters");
+            }
+            Function<LongConsumer, RangeStreamResponse> query = query(call, range)
+                    .andThen(whole -> RangeStreamResponse.newBuilder()
+                            .setRangeResponse(whole)
+                            .build());
+            read(
+                    call,
+                    range.serializable(),
+                    () -> reads.sendRange(call, query, Framing.MESSAGE_PER_PART, () -> openScan(call, range), headers));
+        });
+    }
+
+    private static boolean hasRevisionFilter(RangeRequest request) {
+        return request.getMinModRevision() != 0
+                || request.getMaxModRevision() != 0
+                || request.getMinCreateRevision() != 0
+                || request.getMaxCreateRevision() != 0;
+    }
+
+    /** Returns etcd's error, after which clients use Range. */
+    private static ExplainedException notInStreams(String feature) {
+        return new ExplainedException(Status.UNIMPLEMENTED.withDescription("RangeStream does not support " + feature));
+    }
+
+    private Function<LongConsumer, RangeResponse> query(UnaryCall<?> call, io.jangada.kv.model.RangeRequest range) {
+        return meter -> access.read(call.caller(), range, () -> encoder.range(store.range(range, meter)));
     }
 
     @Override

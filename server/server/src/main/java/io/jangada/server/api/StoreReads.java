@@ -2,8 +2,8 @@ package io.jangada.server.api;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
-import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.kv.model.RangeScan;
+import io.jangada.server.api.StreamedRange.Framing;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
@@ -72,23 +72,24 @@ final class StoreReads {
      *
      * @param open opens the range for that
      */
-    void sendRange(
-            UnaryCall<RangeResponse> call,
-            Function<LongConsumer, RangeResponse> query,
+    <T extends MessageLite> void sendRange(
+            UnaryCall<T> call,
+            Function<LongConsumer, T> query,
+            Framing framing,
             Supplier<RangeScan> open,
             EtcdHeaders headers) {
-        new Read<>(call, query, () -> stream(call, open, headers, 0)).enqueue(0);
+        new Read<>(call, query, () -> stream(call, framing, open, headers, 0)).enqueue(0);
     }
 
-    private void stream(UnaryCall<RangeResponse> call, Supplier<RangeScan> open, EtcdHeaders headers, long bytes) {
+    private void stream(UnaryCall<?> call, Framing framing, Supplier<RangeScan> open, EtcdHeaders headers, long bytes) {
         enqueue(threads.large(), call, bytes, () -> {
             RangeScan scan = open.get();
             StreamedRange range =
-                    StreamedRange.measure(scan, headers.at(scan.revision()), threads.parts(), call::isOpen);
+                    StreamedRange.measure(framing, scan, headers.at(scan.revision()), threads.parts(), call::isOpen);
             if (range.memoryBytes() > bytes && !call.charge().tryAdd(Use.WORK, range.memoryBytes() - bytes)) {
                 range.close();
                 call.charge().add(Use.WORK, -bytes);
-                stream(call, open, headers, range.memoryBytes());
+                stream(call, framing, open, headers, range.memoryBytes());
                 return;
             }
             try {

@@ -1,8 +1,10 @@
 package io.jangada.server.api;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import io.grpc.Status;
 import io.jangada.etcd.rpc.RangeResponse;
+import io.jangada.etcd.rpc.RangeStreamResponse;
 import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.KvResponse;
@@ -18,8 +20,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 
 /**
- * A response to a range request that is encoded while it is sent. A gRPC message begins with its length, so the range
- * is first measured in the index.
+ * A response to a range request that is encoded while it is sent. The range is first measured in the index, because a
+ * gRPC message begins with its length, and the memory for the largest pair is reserved before the first part is sent.
  *
  * <p>A protobuf message is the concatenation of its fields, so each key-value pair is encoded as a message of its own.
  */
@@ -30,10 +32,21 @@ final class StreamedRange {
     private static final long MAX_MESSAGE_BYTES = Integer.MAX_VALUE;
     private static final int PART_BYTES = 128 << 10;
 
+    /** How the parts reach the client. */
+    enum Framing {
+        /** As one {@link RangeResponse}. */
+        ONE_MESSAGE,
+
+        /** Each as a {@link RangeStreamResponse}. Only the last one has the header and the count. */
+        MESSAGE_PER_PART
+    }
+
+    private final Framing framing;
     private final RangeScan scan;
     private final Executor reads;
-    private final RangeResponse first;
+    /** The fields that follow the pairs. */
     private final RangeResponse last;
+
     private final long bytes;
     private final long largestPair;
     /** True while another thread reads the next part. */
@@ -42,10 +55,10 @@ final class StreamedRange {
     private boolean closed;
 
     private StreamedRange(
-            RangeScan scan, Executor reads, RangeResponse first, RangeResponse last, long bytes, long largestPair) {
+            Framing framing, RangeScan scan, Executor reads, RangeResponse last, long bytes, long largestPair) {
+        this.framing = framing;
         this.scan = scan;
         this.reads = reads;
-        this.first = first;
         this.last = last;
         this.bytes = bytes;
         this.largestPair = largestPair;
@@ -57,12 +70,12 @@ final class StreamedRange {
      * @param reads runs the further reads
      * @param wanted returns whether the client still waits for the response
      */
-    static StreamedRange measure(RangeScan scan, ResponseHeader header, Executor reads, BooleanSupplier wanted) {
+    static StreamedRange measure(
+            Framing framing, RangeScan scan, ResponseHeader header, Executor reads, BooleanSupplier wanted) {
         try {
-            RangeResponse first = RangeResponse.newBuilder().setHeader(header).build();
             Size size = new Size();
             while (scan.skip(size::add)) {
-                if (size.bytes > MAX_MESSAGE_BYTES - LEAST_MEMORY_BYTES) {
+                if (framing == Framing.ONE_MESSAGE && size.bytes > MAX_MESSAGE_BYTES - LEAST_MEMORY_BYTES) {
                     throw new ExplainedException(Status.RESOURCE_EXHAUSTED.withDescription(
                             "etcdserver: the answer is larger than 2 GiB, the limit of a message; read the range in"
                                     + " parts (limit)"));
@@ -73,12 +86,13 @@ final class StreamedRange {
             }
             KvResponse.Range summary = scan.summary();
             RangeResponse last = RangeResponse.newBuilder()
+                    .setHeader(header)
                     .setMore(summary.more())
                     .setCount(summary.count())
                     .build();
             scan.restart();
-            long bytes = first.getSerializedSize() + size.bytes + last.getSerializedSize();
-            return new StreamedRange(scan, reads, first, last, bytes, size.largestPair);
+            long bytes = size.bytes + last.getSerializedSize();
+            return new StreamedRange(framing, scan, reads, last, bytes, size.largestPair);
         } catch (Throwable e) {
             scan.close();
             throw e;
@@ -120,8 +134,10 @@ final class StreamedRange {
 
     /** Sends the response. Call this on the event loop of the call. It returns at once. */
     void sendTo(IncomingCall call) {
-        call.beginMessage((int) bytes, () -> readNext(call));
-        call.sendPart(first.toByteArray());
+        call.whenWritable(() -> readNext(call));
+        if (framing == Framing.ONE_MESSAGE) {
+            call.beginMessage((int) bytes);
+        }
         readNext(call);
     }
 
@@ -145,7 +161,7 @@ final class StreamedRange {
         try {
             boolean more = read(part);
             next = () -> {
-                call.sendPart(part.toByteArray());
+                send(call, part.toByteArray());
                 if (more) {
                     readNext(call);
                 } else {
@@ -164,6 +180,27 @@ final class StreamedRange {
                 action.run();
             }
         });
+    }
+
+    private void send(IncomingCall call, byte[] part) {
+        if (framing == Framing.ONE_MESSAGE) {
+            call.sendPart(part);
+        } else {
+            call.sendEncoded(fieldStart(part.length), part);
+        }
+    }
+
+    /** Returns the tag and the length of the only field of a {@link RangeStreamResponse}. */
+    private static byte[] fieldStart(int contentBytes) {
+        byte[] start = new byte[1 + CodedOutputStream.computeUInt32SizeNoTag(contentBytes)];
+        CodedOutputStream encoded = CodedOutputStream.newInstance(start);
+        try {
+            encoded.writeTag(RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            encoded.writeUInt32NoTag(contentBytes);
+        } catch (IOException e) {
+            throw new IllegalStateException("the start of a field is longer than computed", e);
+        }
+        return start;
     }
 
     /** Encodes the next pairs. Returns false if they were the last ones. */

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,8 @@ final class UnaryCall<T extends MessageLite> {
 
     private volatile Runnable cancelAction = () -> {};
     private Runnable endAction = () -> {};
+    /** The response that is read while it is sent, or null. Only for the event loop. */
+    private @Nullable StreamedRange streamed;
     /** The revision of the request's changes; 0 if none are known. Only for the event loop. */
     private long appliedAt;
 
@@ -78,6 +81,7 @@ final class UnaryCall<T extends MessageLite> {
         if (observer instanceof ServerCallStreamObserver<T> connected) {
             // With a cancel handler, a response to a canceled call is dropped without an exception.
             connected.setOnCancelHandler(call::cancelled);
+            connected.setOnCloseHandler(call::closeRange);
         }
         return call;
     }
@@ -169,15 +173,22 @@ final class UnaryCall<T extends MessageLite> {
     /** Sends a response while it is read. */
     void stream(StreamedRange range) {
         onEventLoop(() -> {
+            streamed = range;
             if (ended) {
                 range.close();
                 return;
             }
-            cancelAction = range::close;
             UnsentResponse.follow(context, range.bytes());
             range.sendTo(context);
             noteIfSlow("ok");
         });
+    }
+
+    /** Releases the store. A server that stops ends the call while the range may still wait for its client. */
+    private void closeRange() {
+        if (streamed != null) {
+            streamed.close();
+        }
     }
 
     /** When the future completes, sends the response that the function creates from its value, or its failure. */
@@ -238,6 +249,7 @@ final class UnaryCall<T extends MessageLite> {
         };
         endAction.run();
         cancelAction.run();
+        closeRange();
     }
 
     private void send(T answer) {

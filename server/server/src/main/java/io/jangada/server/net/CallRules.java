@@ -21,6 +21,9 @@ public record CallRules(int maxMessageBytes, Consumer<String> credentials, Boole
 
     private static final Set<String> WAITING_METHODS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
 
+    /** A stream that ends as soon as its range is sent, and so has the limits of a single response. */
+    private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
+
     /** Returns the status with which a call ends that failed with an exception. */
     @FunctionalInterface
     public interface Errors {
@@ -29,8 +32,9 @@ public record CallRules(int maxMessageBytes, Consumer<String> credentials, Boole
 
     /** Returns whether clients decide how long a call of this method lasts. */
     static boolean isLasting(MethodDescriptor<?, ?> method) {
-        return method.getType() != MethodDescriptor.MethodType.UNARY
-                || WAITING_METHODS.contains(method.getFullMethodName());
+        return method.getType() == MethodDescriptor.MethodType.UNARY
+                ? WAITING_METHODS.contains(method.getFullMethodName())
+                : !method.getFullMethodName().equals(RANGE_STREAM);
     }
 
     /**

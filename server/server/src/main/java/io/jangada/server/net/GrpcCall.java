@@ -39,7 +39,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     private final CallRules limits;
     private final MessageReader<Q> reader;
     private @Nullable Listener<Q> service;
-    /** Sends the next part of a message; null if whole messages are sent. */
+    /** Sends the next part of a response; null unless the response is read while it is sent. */
     private @Nullable Runnable nextPart;
 
     /** The only message of the response, if it is small. It is sent together with the status. */
@@ -183,8 +183,12 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     }
 
     @Override
-    public final void beginMessage(int length, Runnable whenWritable) {
-        nextPart = whenWritable;
+    public final void whenWritable(Runnable action) {
+        nextPart = action;
+    }
+
+    @Override
+    public final void beginMessage(int length) {
         beginResponse();
         exchange.write(channel()
                 .alloc()

@@ -64,18 +64,18 @@ public interface IncomingCall {
      */
     void sendEncoded(byte[]... parts);
 
-    /** Returns whether {@link #beginMessage} is possible. Thread-safe. */
+    /** Returns whether {@link #whenWritable} and {@link #beginMessage} are possible. Thread-safe. */
     default boolean canSendParts() {
         return false;
     }
 
-    /**
-     * Begins a response that is too large for the memory. The service then sends parts of its message and ends the
-     * call.
-     *
-     * @param whenWritable called when the client can receive more after {@link #isWritable} was false
-     */
-    default void beginMessage(int length, Runnable whenWritable) {
+    /** Sets the action that sends the next part. It runs when {@link #isWritable} is true again after it was false. */
+    default void whenWritable(Runnable action) {
+        throw new UnsupportedOperationException("this call sends only whole messages");
+    }
+
+    /** Begins a message that is too large for the memory. The service then sends its parts and ends the call. */
+    default void beginMessage(int length) {
         throw new UnsupportedOperationException("this call sends only whole messages");
     }
 

@@ -74,7 +74,7 @@ class PermissionTableTest {
     private static final Pattern KEY = Pattern.compile("'(a/[^']*)'");
 
     static {
-        for (String method : List.of("KV/Range", "KV/Put", "KV/DeleteRange", "Lock/Unlock")) {
+        for (String method : List.of("KV/Range", "KV/RangeStream", "KV/Put", "KV/DeleteRange", "Lock/Unlock")) {
             REQUESTS.put(method, "{'key':'a/b'}");
         }
         REQUESTS.put(

@@ -114,6 +114,11 @@ public final class TestPort implements AutoCloseable {
         port.close();
     }
 
+    /** Stops the port and ends the calls in progress. */
+    void stopAtOnce() {
+        port.close(Duration.ZERO);
+    }
+
     /** Stops the port and waits until all calls in progress have ended, however long that takes. */
     void stopAfterAllCalls() {
         port.close(Duration.ofDays(1));

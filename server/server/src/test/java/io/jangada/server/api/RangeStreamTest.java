@@ -1,0 +1,168 @@
+package io.jangada.server.api;
+
+import static io.jangada.server.api.TestUsers.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.etcd.rpc.CompactionRequest;
+import io.jangada.etcd.rpc.DeleteRangeRequest;
+import io.jangada.etcd.rpc.KVGrpc;
+import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.etcd.rpc.RangeResponse;
+import io.jangada.etcd.rpc.RangeStreamResponse;
+import io.jangada.kv.model.Permission;
+import io.jangada.server.net.ClientBudget;
+import io.jangada.server.net.ClientBudget.Use;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests RangeStream on a server whose budget is smaller than the ranges. */
+class RangeStreamTest {
+    private static final int MIB = 1 << 20;
+    private static final int KEYS = 100;
+    private static final RangeRequest ALL = RangeRequest.newBuilder()
+            .setKey(bytes("a/"))
+            .setRangeEnd(bytes("a0"))
+            .build();
+
+    private final TestPort port = new TestPort(new ClientBudget(16 * MIB));
+
+    /** The client accepts messages of 4 MiB, as most do, and lets the server send only what it reads. */
+    private final ManagedChannel channel = NettyChannelBuilder.forTarget(port.authority())
+            .usePlaintext()
+            .flowControlWindow(64 << 10)
+            .build();
+
+    private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+
+    @AfterEach
+    void close() {
+        channel.shutdownNow();
+        port.close();
+    }
+
+    @Test
+    void theMergedPartsAreTheResponseOfRange() throws InterruptedException {
+        fill();
+        for (RangeRequest.Builder request : List.of(
+                ALL.toBuilder(),
+                ALL.toBuilder().setLimit(3),
+                ALL.toBuilder().setLimit(40).setSortOrder(RangeRequest.SortOrder.ASCEND),
+                ALL.toBuilder().setRevision(50).setSerializable(true),
+                ALL.toBuilder().setKeysOnly(true),
+                ALL.toBuilder().setCountOnly(true),
+                ALL.toBuilder().setKey(bytes("a/7")).clearRangeEnd(),
+                ALL.toBuilder().setKey(bytes("a/none")))) {
+            RangeResponse whole = kv.withMaxInboundMessageSize(64 * MIB).range(request.build());
+            // The text of a failed comparison would have the size of the range.
+            assertThat(merged(kv.rangeStream(request.build())).equals(whole))
+                    .as("%s", request)
+                    .isTrue();
+        }
+        MemoryLimitsTest.awaitFree(port.memory());
+    }
+
+    @Test
+    void aSlowClientNeedsLittleMemoryAndSeesOneRevision() throws InterruptedException {
+        fill();
+        Iterator<RangeStreamResponse> parts = kv.rangeStream(ALL);
+        int firstKeys = parts.next().getRangeResponse().getKvsCount();
+        assertThat(port.memory().usedBytes(Use.WORK)).isBetween((long) MIB, 3L * MIB);
+        kv.deleteRange(DeleteRangeRequest.newBuilder()
+                .setKey(ALL.getKey())
+                .setRangeEnd(ALL.getRangeEnd())
+                .build());
+        kv.compact(CompactionRequest.newBuilder().setRevision(KEYS + 2).build());
+        RangeResponse rest = merged(parts);
+        assertThat(firstKeys + rest.getKvsCount()).isEqualTo(KEYS);
+        assertThat(rest.getCount()).isEqualTo(KEYS);
+        assertThat(rest.getHeader().getRevision()).isEqualTo(KEYS + 1);
+        MemoryLimitsTest.awaitFree(port.memory());
+    }
+
+    @Test
+    void aClientThatLeavesReleasesTheStore() throws InterruptedException {
+        fill();
+        kv.rangeStream(ALL).next();
+        channel.shutdownNow();
+        MemoryLimitsTest.awaitFree(port.memory());
+        closeStore();
+    }
+
+    @Test
+    void aServerThatStopsReleasesTheStore() {
+        fill();
+        kv.rangeStream(ALL).next();
+        port.stopAtOnce();
+        closeStore();
+    }
+
+    /** The store closes only when no read uses it. */
+    private void closeStore() {
+        CompletableFuture.runAsync(port.store()::close)
+                .orTimeout(60, TimeUnit.SECONDS)
+                .join();
+    }
+
+    @Test
+    void aLargeRangeNeedsThePermissionForAllItsKeys() {
+        fill();
+        TestUsers users = new TestUsers(port);
+        users.add("all", Permission.Type.READ, "a/");
+        users.add("some", Permission.Type.READ, "a/1");
+        assertThat(merged(users.client("all", KVGrpc.KVBlockingStub.class).rangeStream(ALL))
+                        .getKvsCount())
+                .isEqualTo(KEYS);
+        assertThatThrownBy(users.client("some", KVGrpc.KVBlockingStub.class).rangeStream(ALL)::next)
+                .hasMessage("PERMISSION_DENIED: etcdserver: permission denied");
+    }
+
+    @Test
+    void errorsAreThoseOfEtcd() {
+        assertError(ALL.toBuilder().clearKey(), "INVALID_ARGUMENT: etcdserver: key is not provided");
+        assertError(
+                ALL.toBuilder().setRevision(9),
+                "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision");
+        assertError(
+                ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND),
+                "UNIMPLEMENTED: RangeStream does not support custom sort orders");
+        assertError(
+                ALL.toBuilder().setMaxCreateRevision(1),
+                "UNIMPLEMENTED: RangeStream does not support revision filters");
+    }
+
+    private void assertError(RangeRequest.Builder request, String message) {
+        assertThatThrownBy(kv.rangeStream(request.build())::next).hasMessage(message);
+    }
+
+    /** Merges the parts, of which only the last one may have other fields than pairs. */
+    private static RangeResponse merged(Iterator<RangeStreamResponse> stream) {
+        List<RangeResponse> parts = new ArrayList<>();
+        stream.forEachRemaining(part -> parts.add(part.getRangeResponse()));
+        RangeResponse.Builder whole = RangeResponse.newBuilder();
+        for (RangeResponse part : parts) {
+            assertThat(whole.clone().clearKvs().build()).isEqualTo(RangeResponse.getDefaultInstance());
+            whole.mergeFrom(part);
+        }
+        return whole.build();
+    }
+
+    /** Writes about 20 MiB. */
+    private void fill() {
+        for (int i = 0; i < KEYS; i++) {
+            kv.put(PutRequest.newBuilder()
+                    .setKey(bytes("a/" + i))
+                    .setValue(ByteString.copyFrom(new byte[i * 4_200]))
+                    .build());
+        }
+    }
+}
