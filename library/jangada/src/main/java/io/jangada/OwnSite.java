@@ -52,6 +52,9 @@ record OwnSite(PeerSettings endpoint, @Nullable Executor executor) implements Si
 
     @Override
     public void start(LocalNode<?> node, Transport transport, Resources opened) {
+        if (transport instanceof TcpTransport tcp) {
+            tcp.reportMembersOf(node);
+        }
         if (executor != null) {
             WorkerPool pool = WorkerPool.on("jangada-" + endpoint.self(), executor);
             opened.add(pool::close);

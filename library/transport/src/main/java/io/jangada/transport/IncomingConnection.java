@@ -114,6 +114,13 @@ final class IncomingConnection extends ByteToMessageDecoder {
     private void judge(ChannelHandlerContext ctx, Greeting greeting) {
         announcedAddress = announcedAddress(ctx, greeting);
         GreetingCheck.Refusal refusal = rules.checkCertificate(ctx.channel(), greeting.sender(), announcedHost());
+        if (refusal == null && greeting.isLookup()) {
+            // The connection counts as a handshake until it is closed, which limits the number of look-ups.
+            ended = true;
+            all.lookups().answer().thenAccept(answer -> ctx.writeAndFlush(answer)
+                    .addListener(ChannelFutureListener.CLOSE));
+            return;
+        }
         if (refusal == null) {
             refusal = rules.check(greeting);
         }

@@ -38,10 +38,16 @@ final class IncomingConnections {
     private final Map<Key, Replacements> replacements = new ConcurrentHashMap<>();
 
     private final AtomicInteger pendingGreetings = new AtomicInteger();
+    private final LookupResponder lookups;
 
     IncomingConnections(TransportContext context, Peers peers) {
         this.context = context;
         this.peers = peers;
+        this.lookups = new LookupResponder(context.config());
+    }
+
+    LookupResponder lookups() {
+        return lookups;
     }
 
     /**

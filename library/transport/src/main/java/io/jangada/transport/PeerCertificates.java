@@ -52,14 +52,14 @@ final class PeerCertificates {
         if (handler == null) {
             return settings.acceptsPlainText()
                     ? null
-                    : "it does not use TLS, but this node requires it; configure TLS on node " + peer;
+                    : "it does not use TLS, but this node requires it; configure TLS on " + nameOf(peer);
         }
         if (!credentials.areVerified()) {
             return null;
         }
         X509Certificate[] chain = chain(handler);
         if (chain.length == 0) {
-            return "it has sent no certificate; configure the certificate of node " + peer;
+            return "it has sent no certificate; configure the certificate of " + nameOf(peer);
         }
         String expired = Validity.problemOfSession(handler.engine().getSession(), Instant.now());
         if (expired != null) {
@@ -108,8 +108,8 @@ final class PeerCertificates {
         var known = directory.addressOf(peer);
         String wanted = known == null ? host : known.getHostString();
         if (names.stream().noneMatch(name -> isHost(name, wanted))) {
-            return CertificateText.describe(certificate) + " is not valid for '" + wanted + "', the host of node "
-                    + peer
+            return CertificateText.describe(certificate) + " is not valid for '" + wanted + "', the host of "
+                    + nameOf(peer)
                     + ", but only for " + describe(names)
                     + "; create one with this host as a subject alternative name, or correct the address of the node";
         }
@@ -132,6 +132,20 @@ final class PeerCertificates {
                         + "; give each node its own certificate";
     }
 
+    /** Checks that a verified certificate is valid for the host that a node without an id has connected to. */
+    static @Nullable String problemOfHost(X509Certificate certificate, String host) {
+        try {
+            Collection<List<?>> found = certificate.getSubjectAlternativeNames();
+            Collection<List<?>> names = found == null ? List.of() : found;
+            return names.stream().anyMatch(name -> isHost(name, host))
+                    ? null
+                    : CertificateText.describe(certificate) + " is not valid for '" + host + "', but only for "
+                            + describe(names) + "; use one of these hosts in the address of the node";
+        } catch (CertificateException e) {
+            return CertificateText.describe(certificate) + " has damaged names; create it again";
+        }
+    }
+
     /** Checks that no certificate of a connection has been revoked since it was opened. */
     @Nullable
     String revoked(Channel channel) {
@@ -145,6 +159,10 @@ final class PeerCertificates {
                 .map(certificate ->
                         CertificateText.describe(certificate) + " has been revoked; replace it by a new one")
                 .orElse(null);
+    }
+
+    private static String nameOf(NodeId peer) {
+        return peer.isNone() ? "the new node" : "node " + peer;
     }
 
     private static X509Certificate[] chain(SslHandler handler) {

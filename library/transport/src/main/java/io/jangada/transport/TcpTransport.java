@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
+import io.jangada.api.RaftNode;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
@@ -120,6 +121,11 @@ public final class TcpTransport implements Transport {
     /** Returns a network thread for tasks that never block. It ends when this transport is closed. */
     public ScheduledExecutorService executor() {
         return context.threads().next();
+    }
+
+    /** Answers each {@link MemberLookup} with the members of this node. Without this call, look-ups time out. */
+    public void reportMembersOf(RaftNode<?> node) {
+        incoming.lookups().answerFrom(node);
     }
 
     /** Returns the counters since the start. */

@@ -36,7 +36,7 @@ final class MemberAddCommand extends ClientCommand {
             out().println(MemberJson.change(response));
         } else {
             String role = learner ? "it is a learner until you promote it" : "it votes when it has caught up";
-            NewMemberOptions.report(request, response, role).forEach(out()::println);
+            NewMemberOptions.report(request, response, role, hasCertificate()).forEach(out()::println);
         }
         return ExitCode.OK;
     }

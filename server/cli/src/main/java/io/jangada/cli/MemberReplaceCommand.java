@@ -34,7 +34,7 @@ final class MemberReplaceCommand extends ClientCommand {
             out().println(MemberJson.change(response));
         } else {
             String role = "it replaces " + AdminClient.nameOf(replaced) + " when it has caught up";
-            NewMemberOptions.report(request, response, role).forEach(out()::println);
+            NewMemberOptions.report(request, response, role, hasCertificate()).forEach(out()::println);
         }
         return ExitCode.OK;
     }

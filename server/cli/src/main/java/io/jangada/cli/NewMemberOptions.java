@@ -1,16 +1,20 @@
 package io.jangada.cli;
 
+import io.jangada.cli.client.AdminClient;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
+import io.jangada.etcd.admin.MemberState;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.HttpUrl;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import picocli.CommandLine.Option;
 
 /** The options of {@code member add} and {@code member replace}, and the start command that both print. */
 final class NewMemberOptions {
-    static final String NAME = "Name of the new member. No member of the cluster may ever have had it.";
+    static final String NAME = "Name of the new member. It can be that of a removed or replaced member.";
     static final String FORCE = "Make the change even if a majority of the resulting voters cannot be reached now.";
 
     @Option(
@@ -44,23 +48,58 @@ final class NewMemberOptions {
      * Returns the report of an added member, with the command that starts it.
      *
      * @param role what the new member does, as the end of a sentence
+     * @param clientCertificates whether the clients of this cluster have certificates
      */
-    static List<String> report(ChangeRequest request, ChangeResponse response, String role) {
+    static List<String> report(
+            ChangeRequest request, ChangeResponse response, String role, boolean clientCertificates) {
+        String name = request.getName();
+        HttpUrl peer = HttpUrl.parse(request.getPeerUrls(0));
+        List<MemberState> others = response.getMembership().getMembersList().stream()
+                .filter(member -> member.getVoter() && member.getId() != response.getId())
+                .toList();
+        HttpUrl client = others.stream()
+                .flatMap(member -> member.getClientUrlsList().stream())
+                .map(HttpUrl::parse)
+                .max(Comparator.comparing(HttpUrl::secure))
+                .orElse(peer);
+        List<String> flags = new ArrayList<>();
+        flags.add("  jangada server --name " + name + " --initial-cluster-state existing");
+        flags.add("--initial-cluster " + initialCluster(request, others));
+        flags.add("--listen-peer-urls " + peer + " --listen-client-urls "
+                + new HttpUrl(client.secure(), peer.host(), clientPort(peer, client)));
+        String files = "certs/" + name;
+        if (peer.secure()) {
+            flags.add("--peer-cert-file " + files + ".crt --peer-key-file " + files
+                    + ".key --peer-trusted-ca-file certs/ca.crt");
+        }
+        if (client.secure()) {
+            flags.add("--cert-file " + files + ".crt --key-file " + files + ".key"
+                    + (clientCertificates ? " --trusted-ca-file certs/ca.crt --client-cert-auth true" : ""));
+        }
         return List.of(
-                "Member " + request.getName() + " (" + Long.toHexString(response.getId()) + ") has been added; " + role
+                "Member " + name + " (" + Long.toHexString(response.getId()) + ") has been added; " + role
                         + ". Start it with",
                 "",
-                "  ./jangada server --name " + request.getName() + " --listen-peer-urls " + request.getPeerUrls(0)
-                        + " --join " + clientUrls(response),
+                String.join(" \\" + System.lineSeparator() + "    ", flags),
                 "",
-                "and set --listen-client-urls and --data-dir for its machine.");
+                "Add --data-dir with an empty folder, and the other settings that all members share."
+                        + (peer.secure() || client.secure() ? " Check the paths of the certificates." : ""));
     }
 
-    private static String clientUrls(ChangeResponse response) {
-        String urls = response.getMembership().getMembersList().stream()
-                .filter(member -> member.getVoter() && member.getClientUrlsCount() > 0)
-                .map(member -> member.getClientUrls(0))
-                .collect(Collectors.joining(","));
-        return urls.isEmpty() ? "CLIENT-URLS-OF-RUNNING-MEMBERS" : urls;
+    /** Returns the port of the other members. On their machine, it returns the one before the peer port. */
+    private static int clientPort(HttpUrl peer, HttpUrl otherClient) {
+        boolean taken = otherClient.host().equals(peer.host()) || otherClient.port() == peer.port();
+        return taken ? peer.port() - 1 : otherClient.port();
+    }
+
+    /** Lists a replaced member by its ID if it has the name of the new one. */
+    private static String initialCluster(ChangeRequest request, List<MemberState> others) {
+        StringJoiner list = new StringJoiner(",");
+        for (MemberState member : others) {
+            boolean sameName = member.getName().equals(request.getName());
+            String name = sameName ? Long.toHexString(member.getId()) : AdminClient.nameOf(member);
+            list.add(name + "=" + member.getPeerUrls(0));
+        }
+        return list.add(request.getName() + "=" + request.getPeerUrls(0)).toString();
     }
 }

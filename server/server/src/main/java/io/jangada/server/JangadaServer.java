@@ -40,6 +40,7 @@ import io.jangada.server.net.Limit;
 import io.jangada.server.net.PortCheck;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.observe.StatusLog;
+import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -128,7 +129,8 @@ public final class JangadaServer implements AutoCloseable {
 
     private void startParts(@Nullable Embedding embedding) throws IOException {
         LocalNetwork network = embedding == null ? null : embedding.network();
-        Identity identity = data.identity();
+        PeerTls tls = NodeFactory.peerTls(config.security().peers());
+        Identity identity = data.identity(tls);
         LOG.info(
                 "member {} ({}) of cluster {}: clients {}, peers {}, data {}",
                 config.name(),
@@ -138,12 +140,7 @@ public final class JangadaServer implements AutoCloseable {
                 network == null ? config.listenPeerUrl() : "in this JVM",
                 data.place());
         warnOfPlainText();
-        nodes = new NodeFactory(
-                config,
-                data,
-                identity,
-                network,
-                NodeFactory.peerTls(config.security().peers()));
+        nodes = new NodeFactory(config, data, identity, network, tls);
         NodeFactory.Started started = startNode();
         if (embedding != null) {
             embedding.libraries().await();
@@ -279,7 +276,7 @@ public final class JangadaServer implements AutoCloseable {
                     "member {} stops: the other members reject it, because its data folder {} is not the one that it"
                             + " had before. The disk was erased or replaced, so votes and entries of this member are"
                             + " lost. Remove it from the cluster (jangada member remove), delete the folder, add it"
-                            + " under a new name (jangada member add), and start it with --join. ({})",
+                            + " again (jangada member add), and start it as that command prints. ({})",
                     config.name(),
                     data.place(),
                     why);

@@ -35,19 +35,25 @@ final class TestServers implements AutoCloseable, ServerEvents {
 
     void start(int... members) {
         for (int member : members) {
-            Settings settings = new Settings();
-            settings.put(Setting.NAME, name(member), "test");
-            settings.put(Setting.REQUEST_TIMEOUT, "60000", "test");
-            settings.put(Setting.DATA_DIR, folder.resolve(name(member)).toString(), "test");
-            settings.put(Setting.LISTEN_CLIENT_URLS, "http://" + address(member), "test");
-            settings.put(Setting.LISTEN_PEER_URLS, peerUrl(member), "test");
-            String cluster = IntStream.range(0, size)
-                    .mapToObj(other -> name(other) + "=" + peerUrl(other))
-                    .collect(Collectors.joining(","));
-            settings.put(Setting.INITIAL_CLUSTER, cluster, "test");
-            shared.forEach((setting, value) -> settings.put(setting, value, "test"));
-            running.put(member, JangadaServer.start(ConfigReader.read(null, settings, Map.of()), this));
+            start(member, Map.of());
         }
+    }
+
+    /** Starts a member with settings that replace the usual ones. */
+    void start(int member, Map<Setting, String> own) {
+        Settings settings = new Settings();
+        settings.put(Setting.NAME, name(member), "test");
+        settings.put(Setting.REQUEST_TIMEOUT, "60000", "test");
+        settings.put(Setting.DATA_DIR, folder.resolve(name(member)).toString(), "test");
+        settings.put(Setting.LISTEN_CLIENT_URLS, "http://" + address(member), "test");
+        settings.put(Setting.LISTEN_PEER_URLS, peerUrl(member), "test");
+        String cluster = IntStream.range(0, size)
+                .mapToObj(other -> name(other) + "=" + peerUrl(other))
+                .collect(Collectors.joining(","));
+        settings.put(Setting.INITIAL_CLUSTER, cluster, "test");
+        shared.forEach((setting, value) -> settings.put(setting, value, "test"));
+        own.forEach((setting, value) -> settings.put(setting, value, "test"));
+        running.put(member, JangadaServer.start(ConfigReader.read(null, settings, Map.of()), this));
     }
 
     void stop(int... members) {
@@ -78,8 +84,9 @@ final class TestServers implements AutoCloseable, ServerEvents {
         return "n" + (member + 1);
     }
 
-    private String peerUrl(int member) {
-        return "http://127.0.0.1:" + ports.get(size + member);
+    String peerUrl(int member) {
+        return (shared.containsKey(Setting.PEER_CERT_FILE) ? "https" : "http") + "://127.0.0.1:"
+                + ports.get(size + member);
     }
 
     @Override

@@ -29,6 +29,19 @@ public record Greeting(
     private static final int ADDRESS_LENGTH_AT = 6;
     private static final int ADDRESS_AT = 40;
 
+    /** The code of a look-up. It is no {@link ConnectionKind}, because no messages follow. */
+    private static final int LOOKUP = 2;
+
+    /** Returns the greeting of a node that knows no ids yet, and asks for the members. */
+    public static Greeting lookup(String address) {
+        return new Greeting(LOOKUP, new ClusterId(0), NodeId.NONE, NodeId.NONE, 0, address);
+    }
+
+    /** Returns whether the dialer asks for a {@link MembersAnswer}. */
+    public boolean isLookup() {
+        return kindCode == LOOKUP && sender.isNone();
+    }
+
     /**
      * Returns the encoded greeting.
      *

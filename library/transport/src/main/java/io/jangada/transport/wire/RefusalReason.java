@@ -17,7 +17,9 @@ public enum RefusalReason {
     /** The incarnation of the dialer differs from that in the membership: its data folder was wiped or replaced. */
     OTHER_INCARNATION(7),
     /** The dialer does not use TLS as required, or its certificate is not accepted or belongs to another node. */
-    NOT_AUTHENTICATED(8);
+    NOT_AUTHENTICATED(8),
+    /** The responder cannot answer a look-up now, because no leader confirms its membership. */
+    NO_LEADER(9);
 
     private final int code;
 

@@ -44,6 +44,11 @@ public final class AdminClient {
     /** Returns the member with this name. If there is none, returns the member with this hexadecimal ID. */
     public MemberState find(String nameOrId) {
         List<MemberState> members = state().getMembership().getMembersList();
+        if (members.stream().filter(member -> member.getName().equals(nameOrId)).count() > 1) {
+            throw new ClientException(
+                    ClientException.Kind.FAILED,
+                    "Several members have the name '" + nameOrId + "'. Use the ID that 'jangada member list' prints.");
+        }
         return members.stream()
                 .filter(member -> member.getName().equals(nameOrId))
                 .findFirst()

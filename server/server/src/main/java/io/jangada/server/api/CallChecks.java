@@ -36,7 +36,8 @@ final class CallChecks implements ServerInterceptor {
             call.close(error, new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        boolean learner = clusterView.isLearner();
+        // Installers use a new voter as soon as it is healthy, which can be a moment before its promotion.
+        boolean learner = clusterView.staysLearner();
         return new MessageCheck<>(next.startCall(call, headers), call, message -> {
             ServerError alarm = alarms.errorFor(message, service);
             return alarm == null && learner ? LearnerRules.errorFor(message) : alarm;

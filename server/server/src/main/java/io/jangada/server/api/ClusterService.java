@@ -2,6 +2,7 @@ package io.jangada.server.api;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.stub.StreamObserver;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.ClusterGrpc;
 import io.jangada.etcd.rpc.Member;
@@ -82,11 +83,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     membership.add(id, plan, call.deadlineNanos(), call.eventLoop()),
                     now -> MemberAddResponse.newBuilder()
                             .setHeader(headers.at(0))
-                            .setMember(Member.newBuilder()
-                                    .setID(id.value())
-                                    .addAllPeerURLs(texts(urls))
-                                    .setIsLearner(request.getIsLearner()))
-                            .addAllMembers(members())
+                            .setMember(describe(id, now.membership()))
+                            .addAllMembers(members(now.membership()))
                             .build());
         });
     }
@@ -130,15 +128,22 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private List<Member> members() {
-        return clusterView.members().stream()
-                .map(member -> Member.newBuilder()
-                        .setID(member.id().value())
-                        .setName(member.name())
-                        .addAllPeerURLs(texts(member.peerUrls()))
-                        .addAllClientURLs(texts(member.clientUrls()))
-                        .setIsLearner(member.learner())
-                        .build())
-                .toList();
+        return members(clusterView.currentMembership());
+    }
+
+    private static List<Member> members(Membership membership) {
+        return membership.members().stream().map(id -> describe(id, membership)).toList();
+    }
+
+    private static Member describe(NodeId id, Membership membership) {
+        var member = io.jangada.server.cluster.Member.of(id, membership);
+        return Member.newBuilder()
+                .setID(id.value())
+                .setName(member.name())
+                .addAllPeerURLs(texts(member.peerUrls()))
+                .addAllClientURLs(texts(member.clientUrls()))
+                .setIsLearner(member.learner())
+                .build();
     }
 
     private static List<String> texts(List<HttpUrl> urls) {

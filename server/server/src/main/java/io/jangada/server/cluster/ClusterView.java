@@ -62,6 +62,12 @@ public final class ClusterView {
         return find(id).map(Member::name).filter(name -> !name.isEmpty()).orElse(id.toString());
     }
 
+    /** Returns whether this node has no vote, and will get none without a request. */
+    public boolean staysLearner() {
+        Membership now = currentMembership();
+        return !now.isVoter(self) && !now.promotions().containsKey(self);
+    }
+
     /** Returns whether this node has no vote: it is a learner or not yet a member. */
     public boolean isLearner() {
         return !currentMembership().isVoter(self);

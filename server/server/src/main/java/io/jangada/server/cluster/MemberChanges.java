@@ -57,9 +57,17 @@ public final class MemberChanges {
         return MembershipChange.of(new MembershipStep.AddVoter(id, MemberInfo.at(address.text())));
     }
 
-    /** Adds a new voter that replaces {@code leaving} as soon as it has received the state. */
+    /**
+     * Adds a new voter that replaces {@code leaving} as soon as it has received the state. If it has the address of
+     * {@code leaving}, that member is removed at once, because the two cannot run at the same time.
+     */
     public static MembershipChange replace(Membership now, NodeId id, MemberAddress address, NodeId leaving) {
         requireMember(now, leaving);
+        if (hasAnyOf(now, leaving, address.peerUrls())) {
+            requireFree(now, leaving, address.peerUrls());
+            return MembershipChange.of(
+                    new MembershipStep.Remove(leaving), new MembershipStep.AddVoter(id, MemberInfo.at(address.text())));
+        }
         requireFree(now, id, address.peerUrls());
         return MembershipChange.of(new MembershipStep.Replace(id, MemberInfo.at(address.text()), leaving));
     }
@@ -107,14 +115,17 @@ public final class MemberChanges {
     }
 
     private static void requireFree(Membership now, NodeId id, List<HttpUrl> peerUrls) {
-        List<String> addresses = peerUrls.stream().map(HttpUrl::authority).toList();
         for (NodeId other : now.members()) {
-            if (!other.equals(id)
-                    && Member.of(other, now).peerUrls().stream()
-                            .map(HttpUrl::authority)
-                            .anyMatch(addresses::contains)) {
+            if (!other.equals(id) && hasAnyOf(now, other, peerUrls)) {
                 throw new ServerException(ServerError.PEER_URL_EXISTS);
             }
         }
+    }
+
+    private static boolean hasAnyOf(Membership now, NodeId member, List<HttpUrl> peerUrls) {
+        List<String> addresses = peerUrls.stream().map(HttpUrl::authority).toList();
+        return Member.of(member, now).peerUrls().stream()
+                .map(HttpUrl::authority)
+                .anyMatch(addresses::contains);
     }
 }

@@ -43,7 +43,7 @@ public final class RemovalWatch {
         LOG.error(
                 "this member ({}) has been removed from the cluster and stops. Its data folder can no longer be used."
                         + " To use the server again, delete the folder, add it as a new member ('jangada member add'),"
-                        + " and start it with --join",
+                        + " and start it as that command prints",
                 self);
         events.removed();
     }

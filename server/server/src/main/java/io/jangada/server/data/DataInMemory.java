@@ -4,7 +4,9 @@ import io.jangada.Jangada;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.transport.PeerTls;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** The data of a server that keeps it in memory. Each start is the first one. */
 public record DataInMemory(ServerConfig config) implements ServerData {
@@ -15,7 +17,7 @@ public record DataInMemory(ServerConfig config) implements ServerData {
     }
 
     @Override
-    public Identity identity() {
+    public Identity identity(@Nullable PeerTls tls) {
         return Identity.ofFounder(config);
     }
 

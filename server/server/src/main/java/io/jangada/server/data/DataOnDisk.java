@@ -5,7 +5,9 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.transport.PeerTls;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** The data of a server in its data folder. */
 public final class DataOnDisk implements ServerData {
@@ -24,8 +26,8 @@ public final class DataOnDisk implements ServerData {
     }
 
     @Override
-    public Identity identity() throws IOException {
-        return FirstStart.identity(config, folder);
+    public Identity identity(@Nullable PeerTls tls) throws IOException {
+        return FirstStart.identity(config, folder, tls);
     }
 
     @Override

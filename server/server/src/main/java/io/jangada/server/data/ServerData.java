@@ -4,7 +4,9 @@ import io.jangada.Jangada;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.StartException;
+import io.jangada.transport.PeerTls;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** The data of one server: its identity, its store and its log. Close it after the store and the node. */
 public interface ServerData extends AutoCloseable {
@@ -15,9 +17,10 @@ public interface ServerData extends AutoCloseable {
     /**
      * Returns the identity. It is determined at the first start.
      *
+     * @param tls how this server connects to members; null without TLS
      * @throws StartException if it cannot be determined
      */
-    Identity identity() throws IOException;
+    Identity identity(@Nullable PeerTls tls) throws IOException;
 
     /** Opens the store of the server with this identity. */
     KeyValueStore openStore(Identity identity) throws IOException;

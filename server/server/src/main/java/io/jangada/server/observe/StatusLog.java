@@ -53,8 +53,9 @@ public final class StatusLog {
             LOG.error(
                     "this member does not start a new cluster: its data folder is empty, but {} belongs to an existing"
                             + " cluster that does not know this folder. To join that cluster, stop this server, delete"
-                            + " the folder, add it as a new member ('jangada member add'), and start it with --join."
-                            + " If that cluster is unrelated, correct --initial-cluster and use an empty folder",
+                            + " the folder, add it as a new member ('jangada member add'), and start it as that"
+                            + " command prints. If that cluster is unrelated, correct --initial-cluster and use an"
+                            + " empty folder",
                     clusterView.nameOf(peer));
         }
         rejected = !peer.isNone();

@@ -63,6 +63,9 @@ class MembershipServicesTest {
         NodeId id = NodeId.of(answer.getMember().getID());
         assertThat(answer.getMember().getPeerURLsList()).containsExactly("http://10.0.0.3:2380");
         assertThat(answer.getMember().getName()).isEmpty();
+        assertThat(cluster.memberList(MemberListRequest.getDefaultInstance()).getMembersList())
+                .isEqualTo(answer.getMembersList())
+                .contains(answer.getMember());
         assertThat(answer.getMembersList()).hasSize(3).extracting(Member::getID).contains(id.value());
         assertThat(lastChange().steps())
                 .containsExactly(new MembershipStep.AddVoter(id, MemberInfo.at("peers=http://10.0.0.3:2380")));

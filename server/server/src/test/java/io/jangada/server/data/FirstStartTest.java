@@ -48,7 +48,7 @@ class FirstStartTest {
         flags.put(Setting.DATA_DIR, folder.toString(), "test");
         ServerConfig config = ConfigReader.read(null, flags, Map.of());
         try (DataFolder opened = DataFolder.open(folder)) {
-            return FirstStart.identity(config, opened);
+            return FirstStart.identity(config, opened, null);
         }
     }
 

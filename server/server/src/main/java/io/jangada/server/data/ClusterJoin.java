@@ -1,0 +1,210 @@
+package io.jangada.server.data;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.ClusterId;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.etcd.rpc.MemberListRequest;
+import io.jangada.etcd.rpc.MemberListResponse;
+import io.jangada.server.client.CallProblem;
+import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.client.ServerTrust;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.Member;
+import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.InitialMember;
+import io.jangada.server.config.PeerTlsSettings;
+import io.jangada.server.config.SecuritySettings;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartException;
+import io.jangada.server.config.TlsSettings;
+import io.jangada.transport.MemberLookup;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the identity of a new member from its running cluster: from the peer URLs in {@code initial-cluster}, or from
+ * the client URLs in {@code join}. The member is the one with the peer URL of this server.
+ *
+ * <p>A server with an empty folder must not get the identity of a member that has run, because that member's votes and
+ * entries are lost.
+ */
+final class ClusterJoin {
+    private static final Duration ASK_LIMIT = Duration.ofSeconds(6);
+    private static final Duration LEADER_LIMIT = Duration.ofSeconds(20);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final ServerConfig config;
+    private final @Nullable PeerTls tls;
+    /** The latest problem of each URL. */
+    private final Map<HttpUrl, String> problems = new LinkedHashMap<>();
+
+    /** A member as the cluster lists it. */
+    private record Listed(NodeId id, String name, List<HttpUrl> peerUrls, boolean hasRun, boolean mayHaveVoted) {}
+
+    ClusterJoin(ServerConfig config, @Nullable PeerTls tls) {
+        this.config = config;
+        this.tls = tls;
+    }
+
+    /**
+     * Returns the identity.
+     *
+     * @throws StartException if no member answers, or if the cluster does not expect this server
+     */
+    Identity identity() {
+        List<HttpUrl> peers = config.members().stream()
+                .filter(member -> !member.name().equals(config.name()))
+                .map(InitialMember::peerUrl)
+                .toList();
+        if (peers.isEmpty() && config.join().isEmpty()) {
+            throw new StartException("member '" + config.name()
+                    + "' cannot join the cluster (--initial-cluster-state existing) without addresses of its members."
+                    + " List them in --initial-cluster, as 'member add' prints it");
+        }
+        Identity identity = askClientPorts();
+        if (identity == null) {
+            identity = askPeerPorts(peers);
+        }
+        if (identity == null) {
+            throw new StartException("cannot join the cluster: no member has answered ("
+                    + problems.entrySet().stream()
+                            .map(problem -> problem.getKey() + ": " + problem.getValue())
+                            .collect(Collectors.joining("; "))
+                    + "). Set peer URLs of running members that have a leader in --initial-cluster. Members of an"
+                    + " older version need their client URLs in --join");
+        }
+        return identity;
+    }
+
+    private @Nullable Identity askPeerPorts(List<HttpUrl> urls) {
+        long untilNanos = System.nanoTime() + LEADER_LIMIT.toNanos();
+        boolean reached;
+        do {
+            reached = false;
+            for (HttpUrl url : urls) {
+                try {
+                    InetSocketAddress address = InetSocketAddress.createUnresolved(url.bareHost(), url.port());
+                    MemberLookup found =
+                            MemberLookup.ask(address, config.advertisePeerUrl().authority(), tls);
+                    return findSelf(found.cluster(), listed(found.membership()));
+                } catch (IOException e) {
+                    reached |= e instanceof SocketTimeoutException;
+                    problems.put(url, String.valueOf(e.getMessage()));
+                }
+            }
+            LockSupport.parkNanos(PAUSE.toNanos());
+        } while (reached && System.nanoTime() - untilNanos < 0);
+        return null;
+    }
+
+    /** An added member is a learner until it has run. A voter may have voted before its incarnation was stored. */
+    private static List<Listed> listed(Membership membership) {
+        return membership.members().stream()
+                .map(id -> Member.of(id, membership))
+                .map(member -> new Listed(
+                        member.id(),
+                        member.name(),
+                        member.peerUrls(),
+                        membership.infoOf(member.id()).incarnation() != 0
+                                || !member.clientUrls().isEmpty(),
+                        membership.isVoter(member.id())))
+                .toList();
+    }
+
+    private @Nullable Identity askClientPorts() {
+        ServerTrust trust = config.join().stream().anyMatch(HttpUrl::secure) ? trust(config.security()) : null;
+        for (HttpUrl url : config.join()) {
+            try {
+                MemberListResponse list = ServerEndpoint.parse(url.toString(), trust, ASK_LIMIT)
+                        .cluster()
+                        .memberList(MemberListRequest.newBuilder()
+                                .setLinearizable(true)
+                                .build());
+                return findSelf(new ClusterId(list.getHeader().getClusterId()), listed(list));
+            } catch (StatusRuntimeException e) {
+                problems.put(url, explain(e));
+            }
+        }
+        return null;
+    }
+
+    private static List<Listed> listed(MemberListResponse list) {
+        return list.getMembersList().stream()
+                .map(member -> new Listed(
+                        NodeId.of(member.getID()),
+                        member.getName(),
+                        member.getPeerURLsList().stream().map(HttpUrl::parse).toList(),
+                        member.getClientURLsCount() > 0,
+                        !member.getIsLearner()))
+                .toList();
+    }
+
+    /** The certificates of a server are also valid for clients if the cluster asks clients for them. */
+    private static ServerTrust trust(SecuritySettings security) {
+        TlsSettings tls = security.clients();
+        PeerTlsSettings peers = security.peers();
+        Path authorities = tls.authorities();
+        if (authorities == null && peers != null && peers.files() != null) {
+            authorities = peers.files().authorities();
+        }
+        Path certificates = tls.certificates();
+        Path key = tls.key();
+        try {
+            return ServerTrust.of(
+                    authorities,
+                    certificates == null || key == null ? null : new TlsFiles(certificates, key, null, null));
+        } catch (IOException e) {
+            throw new StartException("cannot join the cluster: " + e.getMessage(), e);
+        }
+    }
+
+    private static String explain(StatusRuntimeException e) {
+        if (CallProblem.neverSent(e)) {
+            return CallProblem.unreachable(e);
+        }
+        Status status = e.getStatus();
+        return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
+    }
+
+    private Identity findSelf(ClusterId cluster, List<Listed> members) {
+        HttpUrl own = config.advertisePeerUrl();
+        // During a replacement, the old voter and the new learner can have the same URL.
+        Listed self = members.stream()
+                .filter(member ->
+                        member.peerUrls().stream().map(HttpUrl::authority).anyMatch(own.authority()::equals))
+                .reduce((one, other) -> one.mayHaveVoted() ? other : one)
+                .orElseThrow(() -> new StartException("the cluster has no member with the peer URL " + own
+                        + " (--initial-advertise-peer-urls or --listen-peer-urls). Add it first: jangada member add "
+                        + config.name() + " --peer-url " + own));
+        if (!self.name().isEmpty() && !self.name().equals(config.name())) {
+            throw new StartException("the cluster knows the member with the peer URL " + own + " as '" + self.name()
+                    + "', but this member is '" + config.name() + "' (--name). Correct the name or the URL");
+        }
+        String member = "member '" + config.name() + "' (" + self.id() + ")";
+        String replace = "(jangada member replace " + self.id() + " " + config.name() + " --peer-url " + own
+                + "), and start it again";
+        if (self.hasRun()) {
+            throw new StartException(member + " has already run with another data folder. Without that folder, its"
+                    + " votes and entries are lost. Replace it by a new member " + replace);
+        }
+        if (self.mayHaveVoted()) {
+            throw new StartException(member + " is already a voter, so it may have voted with another data folder. If"
+                    + " it is one of the first members and has never run, start it with --initial-cluster-state new."
+                    + " Otherwise replace it by a new member " + replace);
+        }
+        return new Identity(cluster, self.id(), config.name(), config.clusterToken(), Membership.NONE);
+    }
+}

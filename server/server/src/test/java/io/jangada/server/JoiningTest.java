@@ -1,0 +1,158 @@
+package io.jangada.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.jangada.etcd.rpc.Member;
+import io.jangada.etcd.rpc.MemberAddRequest;
+import io.jangada.etcd.rpc.MemberAddResponse;
+import io.jangada.etcd.rpc.MemberListRequest;
+import io.jangada.etcd.rpc.MemberRemoveRequest;
+import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.server.config.Setting;
+import io.jangada.server.config.StartException;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.CertificateProfile.Use;
+import io.jangada.transport.x509.KeyedCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Adds members as installers do: the new server knows only peer URLs and peer certificates. */
+@Timeout(180)
+class JoiningTest {
+    private static final ByteString KEY = ByteString.copyFromUtf8("key");
+    private static final Duration DAY = Duration.ofDays(1);
+
+    private final Path folder;
+    private final KeyedCertificate authority = KeyedCertificate.selfSigned(CertificateProfile.authority("ca", DAY));
+
+    JoiningTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @Test
+    void anErasedMemberReturnsOnlyWithANewIdentity() throws Exception {
+        try (TestServers servers = new TestServers(folder, 3, peerFiles("peer", authority, "127.0.0.1"))) {
+            servers.start(0, 1, 2);
+            servers.endpoint(0).kv().put(PutRequest.newBuilder().setKey(KEY).build());
+            long old =
+                    await(servers, 2, member -> member.getClientURLsCount() > 0).getID();
+            servers.stop(2);
+            Map<Setting, String> erased = existing("erased");
+            assertRejected(servers, erased, "has already run with another data folder");
+
+            servers.endpoint(0)
+                    .cluster()
+                    .memberRemove(MemberRemoveRequest.newBuilder().setID(old).build());
+            assertRejected(servers, erased, "Add it first");
+            MemberAddResponse added = add(servers, false);
+            assertThat(members(servers)).contains(added.getMember());
+
+            Map<Setting, String> wrong = new HashMap<>(erased);
+            wrong.putAll(peerFiles("other-host", authority, "10.9.8.7"));
+            assertRejected(servers, wrong, "is not valid for '127.0.0.1', the host of the new node");
+            wrong.putAll(peerFiles(
+                    "other-ca", KeyedCertificate.selfSigned(CertificateProfile.authority("other", DAY)), "127.0.0.1"));
+            assertRejected(servers, wrong, "none of the trusted authorities");
+
+            servers.start(2, erased);
+            Member joined = await(servers, 2, member -> !member.getIsLearner() && member.getClientURLsCount() > 0);
+            assertThat(joined.getID()).isEqualTo(added.getMember().getID()).isNotEqualTo(old);
+            assertThat(joined.getName()).isEqualTo("n3");
+            servers.stop(0);
+            assertThat(servers.endpoint(2)
+                            .kv()
+                            .range(RangeRequest.newBuilder().setKey(KEY).build())
+                            .getCount())
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void anEmptyServerGetsNeitherTheIdentityOfAVoterNorThatOfALearnerThatHasRun() throws Exception {
+        try (TestServers servers = new TestServers(folder, 3, Map.of())) {
+            assertRejected(servers, existing("first"), "no member has answered");
+            servers.start(0, 1);
+            long founder = await(servers, 2, member -> true).getID();
+            assertRejected(servers, existing("first"), "is already a voter");
+
+            servers.endpoint(0)
+                    .cluster()
+                    .memberRemove(
+                            MemberRemoveRequest.newBuilder().setID(founder).build());
+            add(servers, true);
+            servers.start(2, existing("first"));
+            assertThat(await(servers, 2, member -> member.getClientURLsCount() > 0)
+                            .getIsLearner())
+                    .isTrue();
+            servers.stop(2);
+            assertRejected(servers, existing("second"), "has already run with another data folder");
+        }
+    }
+
+    private static void assertRejected(TestServers servers, Map<Setting, String> settings, String why) {
+        assertThatThrownBy(() -> servers.start(2, settings))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining(why);
+    }
+
+    private Map<Setting, String> existing(String data) {
+        return Map.of(
+                Setting.INITIAL_CLUSTER_STATE,
+                "existing",
+                Setting.DATA_DIR,
+                folder.resolve(data).toString());
+    }
+
+    private static MemberAddResponse add(TestServers servers, boolean learner) {
+        return servers.endpoint(0)
+                .cluster()
+                .memberAdd(MemberAddRequest.newBuilder()
+                        .addPeerURLs(servers.peerUrl(2))
+                        .setIsLearner(learner)
+                        .build());
+    }
+
+    private static List<Member> members(TestServers servers) {
+        return servers.endpoint(0)
+                .cluster()
+                .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
+                .getMembersList();
+    }
+
+    private static Member await(TestServers servers, int server, Predicate<Member> wanted) throws InterruptedException {
+        while (true) {
+            for (Member member : members(servers)) {
+                if (member.getPeerURLs(0).equals(servers.peerUrl(server)) && wanted.test(member)) {
+                    return member;
+                }
+            }
+            Thread.sleep(50);
+        }
+    }
+
+    private Map<Setting, String> peerFiles(String name, KeyedCertificate issuer, String host) throws IOException {
+        KeyedCertificate own =
+                issuer.issue(CertificateProfile.tls(name, List.of(host), Set.of(Use.SERVER, Use.CLIENT), DAY));
+        return Map.of(
+                Setting.PEER_CERT_FILE, write(name + ".crt", own.certificatePem()),
+                Setting.PEER_KEY_FILE, write(name + ".key", own.keyPem()),
+                Setting.PEER_TRUSTED_CA_FILE, write(name + "-ca.crt", authority.certificatePem()));
+    }
+
+    private String write(String name, String text) throws IOException {
+        return Files.writeString(folder.resolve(name), text).toString();
+    }
+}
