@@ -104,6 +104,13 @@ public final class Jangada<R> {
         return this;
     }
 
+    /** Adds a further address to listen on, as {@code host:port}. It has no effect on a custom {@link #transport}. */
+    public Jangada<R> alsoListen(String address) {
+        requireNoHost("alsoListen");
+        endpoint.alsoListen.add(PeerSettings.checked(address));
+        return this;
+    }
+
     /**
      * Adds another member of the group with its address, as {@code host:port}. All nodes that start a group must name
      * the same members and addresses.

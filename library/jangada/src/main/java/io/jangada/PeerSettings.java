@@ -12,7 +12,9 @@ import io.jangada.transport.TransportConfig;
 import io.jangada.transport.address.HostAndPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,6 +27,7 @@ final class PeerSettings {
     @Nullable
     String listen;
 
+    final List<String> alsoListen = new ArrayList<>();
     AddressReader addressReader = AddressReader.HOST_AND_PORT;
     Consumer<String> whenDisowned = reason -> {};
 
@@ -33,7 +36,7 @@ final class PeerSettings {
 
     private @Nullable NodeId self;
     private String address = "";
-    private TransportFactory factory = config -> TcpTransport.start(config, tls);
+    private TransportFactory factory = this::openTcp;
     private boolean custom;
 
     void identify(NodeId id, String ownAddress) {
@@ -92,6 +95,19 @@ final class PeerSettings {
         return requireNonNull(
                 factory.open(listen == null ? config : config.withAdvertised(reached)),
                 "The factory of transport() returned null");
+    }
+
+    private Transport openTcp(TransportConfig config) throws IOException {
+        TcpTransport transport = TcpTransport.start(config, tls);
+        try {
+            for (String further : alsoListen) {
+                transport.alsoListen(parse(further));
+            }
+            return transport;
+        } catch (Throwable e) {
+            transport.close();
+            throw e;
+        }
     }
 
     static NodeId checked(NodeId id) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listening socket, and the current incoming connection of each peer and kind. Thread-safe. */
+/** The listening sockets, and the current incoming connection of each peer and kind. Thread-safe. */
 final class IncomingConnections {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnections.class);
 
@@ -55,8 +55,8 @@ final class IncomingConnections {
      *
      * @throws IOException with the listen address and what to do
      */
-    InetSocketAddress listen() throws IOException {
-        InetSocketAddress wanted = resolved(context.config().listen());
+    InetSocketAddress listen(InetSocketAddress address) throws IOException {
+        InetSocketAddress wanted = resolved(address);
         ChannelFuture bound = context.threads()
                 .listener()
                 .childHandler(new ChannelInitializer<>() {
@@ -74,7 +74,7 @@ final class IncomingConnections {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             Throwable cause = bound.cause();
-            throw cannotListen(TransportContext.describe(cause), cause);
+            throw cannotListen(address, TransportContext.describe(cause), cause);
         }
         context.threads().closeAtEnd(bound.channel());
         return (InetSocketAddress) bound.channel().localAddress();
@@ -87,12 +87,11 @@ final class IncomingConnections {
         try {
             return new InetSocketAddress(InetAddress.getByName(address.getHostString()), address.getPort());
         } catch (UnknownHostException e) {
-            throw cannotListen("host name '" + address.getHostString() + "' cannot be resolved", e);
+            throw cannotListen(address, "host name '" + address.getHostString() + "' cannot be resolved", e);
         }
     }
 
-    private BindException cannotListen(String why, @Nullable Throwable cause) {
-        InetSocketAddress wanted = context.config().listen();
+    private BindException cannotListen(InetSocketAddress wanted, String why, @Nullable Throwable cause) {
         BindException failure = new BindException("cannot listen for peers on " + wanted.getHostString() + ":"
                 + wanted.getPort() + " (listen address of node "
                 + context.config().self() + "): " + why

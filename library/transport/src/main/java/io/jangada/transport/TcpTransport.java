@@ -83,7 +83,7 @@ public final class TcpTransport implements Transport {
         Peers peers = new Peers(context);
         IncomingConnections incoming = new IncomingConnections(context, peers);
         try {
-            InetSocketAddress localAddress = incoming.listen();
+            InetSocketAddress localAddress = incoming.listen(config.listen());
             LOG.info(
                     "node {} of cluster {} listens for peers on {}{}",
                     config.self(),
@@ -103,6 +103,15 @@ public final class TcpTransport implements Transport {
             context.close();
             throw e;
         }
+    }
+
+    /**
+     * Listens on one more address until this transport is closed, and returns it with the actual port.
+     *
+     * @throws IOException if the address cannot be used. The message contains the address and what to do
+     */
+    public InetSocketAddress alsoListen(InetSocketAddress address) throws IOException {
+        return incoming.listen(address);
     }
 
     /** Returns the address on which this node listens, with the actual port. */

@@ -3,7 +3,9 @@ package io.jangada.server;
 import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.Backend;
 import io.jangada.server.api.OpenStreams;
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.Setting;
 import io.jangada.server.config.StartException;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.server.net.ClientBudget;
@@ -20,8 +22,10 @@ import io.jangada.transport.PeerTls;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +59,7 @@ public final class ClientPort implements AutoCloseable {
      * @throws StartException if that is not possible
      */
     public static ClientPort open(
-            Backend backend, List<HttpUrl> urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
+            Backend backend, ClientListeners urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
         Duration leaderPatience = Duration.ofNanos(3 * backend.timing().electionTimeoutMaxNanos());
         OpenStreams streams = new OpenStreams(backend.watch(), leaderPatience);
         GrpcServices services = new GrpcServices(new ApiServices(backend, streams), ApiServices.limits(backend));
@@ -66,22 +70,30 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /** Listens as {@link #open} does, but rejects all calls with this error. */
-    static ClientPort openUnavailable(ServerError reason, List<HttpUrl> urls, TlsSettings tlsSettings) {
+    static ClientPort openUnavailable(ServerError reason, ClientListeners urls, TlsSettings tlsSettings) {
         return listen(
                 urls, tlsFor(urls, tlsSettings), new UnavailableRoutes(reason), ClientBudget.ofThisMachine(), null);
     }
 
-    private static @Nullable ClientTls tlsFor(List<HttpUrl> urls, TlsSettings settings) {
+    private static @Nullable ClientTls tlsFor(ClientListeners listeners, TlsSettings settings) {
+        List<HttpUrl> urls = listeners.all();
         return urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(settings, urls) : null;
     }
 
     private static ClientPort listen(
-            List<HttpUrl> urls, @Nullable ClientTls tls, Routes routes, ClientBudget budget, @Nullable Calls calls) {
-        List<HttpAddress> addresses = urls.stream()
-                .map(url -> new HttpAddress(
-                        new InetSocketAddress(url.bareHost(), url.port()),
-                        tls == null || !url.secure() ? null : pipeline -> tls.addTo(pipeline, budget)))
-                .toList();
+            ClientListeners urls, @Nullable ClientTls tls, Routes routes, ClientBudget budget, @Nullable Calls calls) {
+        List<HttpAddress> addresses = new ArrayList<>();
+        urls.bySetting().forEach((setting, ofSetting) -> {
+            for (HttpUrl url : ofSetting) {
+                addresses.add(new HttpAddress(
+                        url.isSocket()
+                                ? UnixDomainSocketAddress.of(url.host())
+                                : new InetSocketAddress(url.bareHost(), url.port()),
+                        tls == null || !url.secure() ? null : pipeline -> tls.addTo(pipeline, budget),
+                        scope(setting, urls),
+                        urls.maxStreams()));
+            }
+        });
         EventLoopGroup eventLoops = new ClientEventLoops(eventLoopCount(), "jangada-client");
         try {
             HttpServer server = HttpServer.start(eventLoops, addresses, routes, budget);
@@ -92,10 +104,21 @@ public final class ClientPort implements AutoCloseable {
                 tls.close();
             }
             if (e instanceof IOException) {
-                throw new StartException("cannot listen on " + urls + " (--listen-client-urls): " + e, e);
+                throw new StartException(
+                        "cannot listen on " + urls.all() + ": " + e
+                                + ". Check that the addresses in the --listen-… settings do not overlap",
+                        e);
             }
             throw e;
         }
+    }
+
+    private static HttpAddress.Scope scope(Setting setting, ClientListeners urls) {
+        return switch (setting) {
+            case LISTEN_METRICS_URLS -> HttpAddress.Scope.MONITORING;
+            case LISTEN_CLIENT_HTTP_URLS -> HttpAddress.Scope.HTTP;
+            default -> urls.httpUrls().isEmpty() ? HttpAddress.Scope.ALL : HttpAddress.Scope.GRPC;
+        };
     }
 
     private static Map<String, Supplier<Instant>> expiries(@Nullable ClientTls clients, @Nullable PeerTls members) {

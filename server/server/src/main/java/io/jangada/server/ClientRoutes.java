@@ -5,6 +5,7 @@ import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.CrossOriginAccess;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.GrpcServices;
+import io.jangada.server.net.HttpAddress;
 import io.jangada.server.net.JsonGateway;
 import io.jangada.server.net.Response;
 import io.jangada.server.net.Routes;
@@ -32,9 +33,29 @@ final class ClientRoutes implements Routes {
     @Override
     public Exchange.Listener begin(Exchange exchange) {
         Exchange.Listener call = grpc.begin(exchange);
-        if (call != null) {
-            return call;
+        return call != null ? call : beginHttp(exchange);
+    }
+
+    @Override
+    public Routes within(HttpAddress.Scope scope) {
+        return switch (scope) {
+            case ALL -> this;
+            case HTTP -> this::beginHttp;
+            case GRPC -> exchange -> orNotFound(grpc.begin(exchange), exchange, "gRPC. Use --listen-client-http-urls");
+            case MONITORING ->
+                exchange -> orNotFound(http().plain().begin(exchange), exchange, "metrics and health checks");
+        };
+    }
+
+    private static Exchange.Listener orNotFound(Exchange.@Nullable Listener request, Exchange exchange, String served) {
+        if (request != null) {
+            return request;
         }
+        exchange.respond(Response.text(404, "Not Found: this address serves only " + served + "\n"));
+        return Exchange.Listener.NONE;
+    }
+
+    private Exchange.Listener beginHttp(Exchange exchange) {
         HttpRoutes routes = http();
         if (routes.origins().handle(exchange)) {
             return Exchange.Listener.NONE;

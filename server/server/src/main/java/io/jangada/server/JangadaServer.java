@@ -29,6 +29,7 @@ import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.cluster.RemovalWatch;
 import io.jangada.server.cluster.ServerEvents;
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
@@ -91,8 +92,8 @@ public final class JangadaServer implements AutoCloseable {
      * @throws StartException if the server cannot start; all its parts are closed then
      */
     public static JangadaServer start(ServerConfig config, ServerEvents events) {
-        checkPorts(config.listenClientUrls(), "--listen-client-urls");
-        checkPorts(List.of(config.listenPeerUrl()), "--listen-peer-urls");
+        config.listeners().bySetting().forEach((setting, urls) -> checkPorts(urls, setting.flag()));
+        checkPorts(config.listenPeerUrls(), "--listen-peer-urls");
         return new JangadaServer(config, events, new DataOnDisk(config)).start(null);
     }
 
@@ -137,7 +138,7 @@ public final class JangadaServer implements AutoCloseable {
                 identity.self(),
                 identity.cluster(),
                 config.listenClientUrls(),
-                network == null ? config.listenPeerUrl() : "in this JVM",
+                network == null ? config.listenPeerUrls() : "in this JVM",
                 data.place());
         warnOfPlainText();
         nodes = new NodeFactory(config, data, identity, network, tls);
@@ -200,13 +201,8 @@ public final class JangadaServer implements AutoCloseable {
     }
 
     /** Returns the URLs to listen on. After a repair, they have the port that the system chose at the start. */
-    private List<HttpUrl> listenUrls() {
-        List<HttpUrl> urls = new ArrayList<>(config.listenClientUrls());
-        HttpUrl first = urls.get(0);
-        if (first.port() == 0) {
-            urls.set(0, new HttpUrl(first.secure(), first.host(), clientPort));
-        }
-        return urls;
+    private ClientListeners listenUrls() {
+        return config.listeners().withChosenPort(clientPort);
     }
 
     /**
@@ -254,20 +250,24 @@ public final class JangadaServer implements AutoCloseable {
     }
 
     private void warnOfPlainText() {
-        if (!config.listenPeerUrl().secure() && !config.listenPeerUrl().isLoopback()) {
+        for (HttpUrl url : exposed(config.listenPeerUrls())) {
             LOG.warn(
                     "members connect to {} without TLS: everyone who can reach this address can change all data. Use"
                             + " https:// and --peer-cert-file, or a network of your own",
-                    config.listenPeerUrl());
+                    url);
         }
-        for (HttpUrl url : config.listenClientUrls()) {
-            if (!url.secure() && !url.isLoopback()) {
-                LOG.warn(
-                        "clients connect to {} without TLS: everyone who can reach this address can read and write all"
-                                + " keys. Use https:// and --cert-file, or a network of your own",
-                        url);
-            }
+        List<HttpUrl> clientUrls = new ArrayList<>(config.listenClientUrls());
+        clientUrls.addAll(config.listeners().httpUrls());
+        for (HttpUrl url : exposed(clientUrls)) {
+            LOG.warn(
+                    "clients connect to {} without TLS: everyone who can reach this address can read and write all"
+                            + " keys. Use https:// and --cert-file, or a network of your own",
+                    url);
         }
+    }
+
+    private static List<HttpUrl> exposed(List<HttpUrl> urls) {
+        return urls.stream().filter(url -> !url.secure() && !url.isLoopback()).toList();
     }
 
     private void disowned(String why) {

@@ -84,6 +84,7 @@ record NodeFactory(
                 .diskReserve(config.storage().reserveBytes())
                 .snapshotLimits(new SnapshotLimits(
                         config.storage().catchUpEntries(), limits.maxChunkBytes(), limits.bytesPerSecond()));
+        config.listenPeerUrls().stream().skip(1).forEach(url -> node.alsoListen(url.authority()));
         data.placeLog(node);
         if (tls != null) {
             node.tls(tls);

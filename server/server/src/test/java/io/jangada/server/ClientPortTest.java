@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.server.net.ServerError;
@@ -20,7 +21,9 @@ class ClientPortTest {
         for (int round = 0; round < 100; round++) {
             List<Socket> clients = new ArrayList<>();
             try (ClientPort port = ClientPort.openUnavailable(
-                    ServerError.REPAIRING, List.of(new HttpUrl("127.0.0.1", 0)), TlsSettings.NONE)) {
+                    ServerError.REPAIRING,
+                    ClientListeners.of(List.of(new HttpUrl("127.0.0.1", 0))),
+                    TlsSettings.NONE)) {
                 for (int client = 0; client < 4; client++) {
                     clients.add(new Socket(InetAddress.getLoopbackAddress(), port.number()));
                 }

@@ -43,7 +43,7 @@ public record Identity(ClusterId cluster, NodeId self, String name, String token
         SortedMap<NodeId, MemberInfo> members = new TreeMap<>();
         for (InitialMember plan : config.members()) {
             NodeId id = idOf(seed, plan.name());
-            MemberAddress address = new MemberAddress(plan.name(), List.of(plan.peerUrl()), List.of());
+            MemberAddress address = new MemberAddress(plan.name(), plan.peerUrls(), List.of());
             if (members.put(id, MemberInfo.at(address.text())) != null) {
                 throw new IllegalStateException("two members have the same identity " + id
                         + ", because the hashes of their names are equal. Change the name of one of them");

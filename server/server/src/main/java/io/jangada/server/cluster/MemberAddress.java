@@ -1,12 +1,15 @@
 package io.jangada.server.cluster;
 
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.MemberName;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Function;
 
 /**
  * The description of a member that the membership stores as its address
@@ -19,6 +22,9 @@ import java.util.StringJoiner;
  *
  * <p>Commit cb6540c cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains all
  * peer URLs with {@code http}, and {@code secure-peers} the actual ones.
+ *
+ * <p>Released versions read neither Unix sockets nor names of more than 64 characters. So sockets are in
+ * {@code socket-clients}, and a long name is in {@code full-name}, with an abbreviation in {@code name}.
  *
  * @param name the name; empty for a member that was added but not started yet
  * @param peerUrls the addresses for other members; there is at least one, and the first is used
@@ -37,6 +43,10 @@ public record MemberAddress(
     /** The client URLs with TLS. Commit cb6540c ignores this field; it cannot read the URLs. */
     private static final String SECURE_CLIENTS = "secure-clients";
 
+    private static final String SOCKET_CLIENTS = "socket-clients";
+    private static final String FULL_NAME = "full-name";
+    private static final int MAX_SHORT_NAME_CHARS = 64;
+
     private static final String LEVEL = "level";
     private static final String MAX_INDEX_BYTES = "max-index-bytes";
 
@@ -45,10 +55,10 @@ public record MemberAddress(
         // In the order of the text, so that a parsed address equals the original one.
         List<HttpUrl> ordered = select(clientUrls, false);
         ordered.addAll(select(clientUrls, true));
+        ordered.addAll(sockets(clientUrls));
         clientUrls = List.copyOf(ordered);
-        if (!name.matches("[A-Za-z0-9._-]{0,64}")) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' is not a valid member name. Use up to 64 letters, digits, '.', '_' or '-'");
+        if (!name.isEmpty() && !MemberName.isValid(name)) {
+            throw new IllegalArgumentException("'" + name + "' is not a valid member name. Use " + MemberName.RULE);
         }
         if (peerUrls.isEmpty()) {
             throw new IllegalArgumentException(
@@ -69,7 +79,11 @@ public record MemberAddress(
     /** Returns the stored text. */
     public String text() {
         StringBuilder text = new StringBuilder();
-        if (!name.isEmpty()) {
+        if (name.length() > MAX_SHORT_NAME_CHARS) {
+            String hash = HexFormat.of().toHexDigits(name.hashCode());
+            String start = name.substring(0, MAX_SHORT_NAME_CHARS - hash.length());
+            text.append(NAME + '=' + start + hash + ' ' + FULL_NAME + '=' + name + ' ');
+        } else if (!name.isEmpty()) {
             text.append(NAME).append('=').append(name).append(' ');
         }
         List<HttpUrl> plainPeers = new ArrayList<>();
@@ -82,6 +96,7 @@ public record MemberAddress(
         }
         append(text, CLIENTS, select(clientUrls, false));
         append(text, SECURE_CLIENTS, select(clientUrls, true));
+        append(text, SOCKET_CLIENTS, sockets(clientUrls));
         if (level > 0) {
             text.append(' ').append(LEVEL).append('=').append(level);
         }
@@ -117,8 +132,9 @@ public record MemberAddress(
         }
         List<HttpUrl> clients = urls(fields.getOrDefault(CLIENTS, ""));
         clients.addAll(urls(fields.getOrDefault(SECURE_CLIENTS, "")));
+        clients.addAll(urls(fields.getOrDefault(SOCKET_CLIENTS, ""), HttpUrl::parseClientInput));
         return new MemberAddress(
-                fields.getOrDefault(NAME, ""),
+                fields.getOrDefault(FULL_NAME, fields.getOrDefault(NAME, "")),
                 urls(fields.getOrDefault(SECURE_PEERS, fields.getOrDefault(PEERS, ""))),
                 clients,
                 (int) number(fields, LEVEL, 9),
@@ -143,10 +159,14 @@ public record MemberAddress(
     }
 
     private static List<HttpUrl> urls(String text) {
+        return urls(text, HttpUrl::parse);
+    }
+
+    private static List<HttpUrl> urls(String text, Function<String, HttpUrl> parser) {
         List<HttpUrl> urls = new ArrayList<>();
         for (String url : text.split(",", -1)) {
             if (!url.isEmpty()) {
-                urls.add(HttpUrl.parse(url));
+                urls.add(parser.apply(url));
             }
         }
         return urls;
@@ -155,11 +175,15 @@ public record MemberAddress(
     private static List<HttpUrl> select(List<HttpUrl> urls, boolean secure) {
         List<HttpUrl> selected = new ArrayList<>();
         for (HttpUrl url : urls) {
-            if (url.secure() == secure) {
+            if (!url.isSocket() && url.secure() == secure) {
                 selected.add(url);
             }
         }
         return selected;
+    }
+
+    private static List<HttpUrl> sockets(List<HttpUrl> urls) {
+        return urls.stream().filter(HttpUrl::isSocket).toList();
     }
 
     private static String join(List<HttpUrl> urls) {

@@ -86,10 +86,6 @@ final class EtcdFlags {
                     words("host-whitelist"),
                     "\\*",
                     "this server does not check host names. Remove it and restrict the access to the client port"),
-            new Missing(
-                    words("listen-client-http-urls listen-metrics-urls"),
-                    "",
-                    "metrics and health have no address of their own. Remove it and use --listen-client-urls"),
             new Missing(words("wal-dir"), "", "the log is always in the data folder. Remove it and use --data-dir"),
             new Missing(
                     words("max-txn-ops"),

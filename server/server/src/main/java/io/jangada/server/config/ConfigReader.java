@@ -4,25 +4,28 @@ import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
 import java.math.BigDecimal;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts settings to a checked {@link ServerConfig}. If a setting is invalid, the message contains its source and
  * valid values.
  */
 public final class ConfigReader {
-    private static final int DEFAULT_PEER_PORT = 2380;
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigReader.class);
+
     private final Settings settings;
 
     private ConfigReader(Settings settings) {
@@ -43,37 +46,38 @@ public final class ConfigReader {
 
     private ServerConfig read() {
         String name = text(Setting.NAME);
-        if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
-            throw invalid(Setting.NAME, "use 1 to 64 letters, digits, '.', '_' or '-'");
+        if (!MemberName.isValid(name)) {
+            throw invalid(Setting.NAME, "use " + MemberName.RULE);
         }
-        List<HttpUrl> listenClients = urls(Setting.LISTEN_CLIENT_URLS);
+        ClientListeners listeners = listeners();
         List<HttpUrl> advertised = LocalAddress.reachable(
-                given(Setting.ADVERTISE_CLIENT_URLS) ? urls(Setting.ADVERTISE_CLIENT_URLS) : listenClients);
-        HttpUrl listenPeer = oneUrl(Setting.LISTEN_PEER_URLS);
-        List<InitialMember> members = members(name, listenPeer);
-        HttpUrl advertisedPeer = listenPeer;
-        for (InitialMember member : members) {
-            if (member.name().equals(name)) {
-                advertisedPeer = member.peerUrl();
-            }
-        }
+                given(Setting.ADVERTISE_CLIENT_URLS)
+                        ? urls(Setting.ADVERTISE_CLIENT_URLS, HttpUrl::parseClientInput)
+                        : listeners.clientUrls());
+        List<HttpUrl> listenPeers = urls(Setting.LISTEN_PEER_URLS, InitialCluster::peerUrl);
+        requireDistinct(listeners, listenPeers);
         Path dataDir = parse(
                 Setting.DATA_DIR, given(Setting.DATA_DIR) ? text(Setting.DATA_DIR) : name + ".jangada", this::path);
+        InitialCluster initial = atFirstStart(
+                dataDir,
+                () -> InitialCluster.read(this, name, listenPeers),
+                () -> InitialCluster.alone(name, listenPeers));
+        HttpUrl advertisedPeer = initial.self().peerUrl();
         TlsReader tls = new TlsReader(new Values());
         return new ServerConfig(
                 name,
                 dataDir,
-                listenClients,
+                listeners,
                 advertised,
-                listenPeer,
+                listenPeers,
                 advertisedPeer,
-                joins(),
-                members,
-                given(Setting.JOIN) ? urls(Setting.JOIN) : List.of(),
+                atFirstStart(dataDir, this::joins, () -> false),
+                initial.members(),
+                given(Setting.JOIN) ? urls(Setting.JOIN, HttpUrl::parseInput) : List.of(),
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 timing(),
                 limits(),
-                new SecuritySettings(tls.clients(listenClients), tls.peers(listenPeer, advertisedPeer), tokens()),
+                new SecuritySettings(tls.clients(listeners), tls.peers(listenPeers, advertisedPeer), tokens()),
                 new StorageSettings(
                         number(Setting.SNAPSHOT_COUNT, 10, 1_000_000_000),
                         number(Setting.SNAPSHOT_BYTES, 1 << 10, 1L << 40),
@@ -81,6 +85,48 @@ public final class ConfigReader {
                         (int) number(Setting.MAX_SNAPSHOTS, 1, 1_000),
                         number(Setting.DISK_RESERVE, 0, 1L << 50)),
                 history());
+    }
+
+    /** Reads settings that count only at the first start. If they are invalid at a later start, uses the default. */
+    private static <T> T atFirstStart(Path dataDir, Supplier<T> reader, Supplier<T> byDefault) {
+        try {
+            return reader.get();
+        } catch (ConfigException e) {
+            if (!Files.exists(dataDir.resolve(ServerConfig.IDENTITY_FILE))) {
+                throw e;
+            }
+            LOG.warn("ignoring a setting that counts only at the first start: {}", e.getMessage());
+            return byDefault.get();
+        }
+    }
+
+    private ClientListeners listeners() {
+        // In etcd, 0 means no limit.
+        long streams = number(Setting.MAX_CONCURRENT_STREAMS, 0, 0xFFFF_FFFFL);
+        return new ClientListeners(
+                urls(Setting.LISTEN_CLIENT_URLS, HttpUrl::parseClientInput),
+                optionalUrls(Setting.LISTEN_CLIENT_HTTP_URLS),
+                optionalUrls(Setting.LISTEN_METRICS_URLS),
+                streams == 0 ? ClientListeners.MAX_STREAMS : (int) Math.min(streams, ClientListeners.MAX_STREAMS));
+    }
+
+    private List<HttpUrl> optionalUrls(Setting setting) {
+        return given(setting) ? urls(setting, HttpUrl::parseClientInput) : List.of();
+    }
+
+    private void requireDistinct(ClientListeners listeners, List<HttpUrl> listenPeers) {
+        Map<Setting, List<HttpUrl>> all = listeners.bySetting();
+        all.put(Setting.LISTEN_PEER_URLS, listenPeers);
+        Map<String, Setting> used = new HashMap<>();
+        all.forEach((setting, urls) -> {
+            for (HttpUrl url : urls) {
+                Setting other = url.port() == 0 ? null : used.put(url.authority(), setting);
+                if (other != null) {
+                    throw invalid(
+                            setting, url.authority() + " is already in " + other.flag() + ". Choose another address");
+                }
+            }
+        });
     }
 
     /** Gives other readers access to the values. */
@@ -134,57 +180,6 @@ public final class ConfigReader {
         return state.equals("existing");
     }
 
-    /**
-     * Returns an address that the membership can contain. No other member connects to the only one of a cluster, so its
-     * port may be chosen by the system, and any number will do.
-     */
-    private static HttpUrl withPort(HttpUrl url) {
-        return url.port() == 0 ? new HttpUrl(url.secure(), url.host(), DEFAULT_PEER_PORT) : url;
-    }
-
-    private List<InitialMember> members(String name, HttpUrl listenPeer) {
-        Map<String, List<HttpUrl>> peers = new LinkedHashMap<>();
-        if (given(Setting.INITIAL_CLUSTER)) {
-            peers.putAll(namedUrls(Setting.INITIAL_CLUSTER));
-        } else {
-            HttpUrl self = given(Setting.INITIAL_ADVERTISE_PEER_URLS)
-                    ? oneUrl(Setting.INITIAL_ADVERTISE_PEER_URLS)
-                    : withPort(LocalAddress.reachable(listenPeer));
-            peers.put(name, List.of(self));
-        }
-        if (!peers.containsKey(name)) {
-            throw invalid(
-                    Setting.INITIAL_CLUSTER,
-                    "it must contain this member, '" + name + "' (--name), but contains only "
-                            + String.join(", ", peers.keySet()));
-        }
-        checkOwnPeerUrl(name, peers);
-        List<InitialMember> members = new ArrayList<>();
-        Set<HttpUrl> urls = new HashSet<>();
-        for (Map.Entry<String, List<HttpUrl>> peer : peers.entrySet()) {
-            if (peer.getValue().size() != 1) {
-                throw invalid(Setting.INITIAL_CLUSTER, "member '" + peer.getKey() + "' is in the list more than once");
-            }
-            members.add(new InitialMember(peer.getKey(), peer.getValue().get(0)));
-            urls.add(peer.getValue().get(0));
-        }
-        if (urls.size() < members.size()) {
-            throw invalid(Setting.INITIAL_CLUSTER, "two members have the same peer URL");
-        }
-        return members;
-    }
-
-    private void checkOwnPeerUrl(String name, Map<String, List<HttpUrl>> peers) {
-        if (given(Setting.INITIAL_ADVERTISE_PEER_URLS)
-                && !Optional.ofNullable(peers.get(name))
-                        .orElse(List.of())
-                        .contains(oneUrl(Setting.INITIAL_ADVERTISE_PEER_URLS))) {
-            throw invalid(
-                    Setting.INITIAL_ADVERTISE_PEER_URLS,
-                    "it must equal this member's URL in --initial-cluster, " + peers.get(name));
-        }
-    }
-
     private Timing timing() {
         long heartbeat = number(Setting.HEARTBEAT_INTERVAL, 1, 60_000);
         long election = number(Setting.ELECTION_TIMEOUT, 1, 600_000);
@@ -210,11 +205,11 @@ public final class ConfigReader {
                 Math.max(0, number(Setting.QUOTA_BACKEND_BYTES, -1, 1L << 50)));
     }
 
-    private boolean given(Setting setting) {
+    boolean given(Setting setting) {
         return settings.get(setting).isPresent();
     }
 
-    private String text(Setting setting) {
+    String text(Setting setting) {
         Optional<Settings.Given> given = settings.get(setting);
         return (given.isPresent() ? given.get().value() : setting.defaultText()).strip();
     }
@@ -244,37 +239,15 @@ public final class ConfigReader {
         return Long.parseLong(text.replaceAll("(?<=\\d)_(?=\\d)", ""));
     }
 
-    private List<HttpUrl> urls(Setting setting) {
+    List<HttpUrl> urls(Setting setting, Function<String, HttpUrl> parser) {
         List<HttpUrl> urls = new ArrayList<>();
         for (String part : parts(text(setting))) {
-            urls.add(parse(setting, part, HttpUrl::parseInput));
+            urls.add(parse(setting, part, parser));
         }
         if (urls.isEmpty()) {
             throw invalid(setting, "it must contain a URL");
         }
-        return List.copyOf(urls);
-    }
-
-    private HttpUrl oneUrl(Setting setting) {
-        List<HttpUrl> urls = urls(setting);
-        if (urls.size() != 1) {
-            throw invalid(setting, "it must be exactly one URL");
-        }
-        return urls.get(0);
-    }
-
-    private Map<String, List<HttpUrl>> namedUrls(Setting setting) {
-        Map<String, List<HttpUrl>> named = new LinkedHashMap<>();
-        for (String part : parts(text(setting))) {
-            int equals = part.indexOf('=');
-            if (equals <= 0) {
-                throw invalid(setting, "'" + part + "' does not have the form n1=http://127.0.0.1:2380");
-            }
-            HttpUrl url = parse(setting, part.substring(equals + 1), HttpUrl::parseInput);
-            named.computeIfAbsent(part.substring(0, equals), unused -> new ArrayList<>())
-                    .add(url);
-        }
-        return named;
+        return urls.stream().distinct().toList();
     }
 
     private Path path(String text) {
@@ -290,7 +263,7 @@ public final class ConfigReader {
         }
     }
 
-    private static List<String> parts(String text) {
+    static List<String> parts(String text) {
         List<String> parts = new ArrayList<>();
         for (String part : text.split(",", -1)) {
             if (!part.isBlank()) {
@@ -300,7 +273,7 @@ public final class ConfigReader {
         return parts;
     }
 
-    private <T> T parse(Setting setting, String text, Function<String, T> parser) {
+    <T> T parse(Setting setting, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException e) {
@@ -308,7 +281,7 @@ public final class ConfigReader {
         }
     }
 
-    private ConfigException invalid(Setting setting, String why) {
+    ConfigException invalid(Setting setting, String why) {
         Settings.Given given =
                 settings.get(setting).orElse(new Settings.Given(setting.defaultText(), "default of " + setting.flag()));
         return new ConfigException(given.place() + ": " + setting.key() + " '" + given.value() + "' cannot be used: "

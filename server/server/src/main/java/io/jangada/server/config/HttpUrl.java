@@ -6,13 +6,18 @@ import java.util.Objects;
 
 /**
  * A URL in the form {@code http://host:port} or {@code https://host:port}, as in etcd's flags. With port 0, the system
- * chooses a free port.
+ * chooses a free port. An address for clients can also be a Unix socket: {@code unix://path} or {@code unixs://path}.
  *
  * @param secure whether connections use TLS
+ * @param host the host, or the path of a Unix socket
+ * @param port the port; negative for a Unix socket
  */
 public record HttpUrl(boolean secure, String host, int port) {
     private static final String SCHEME = "http://";
     private static final String SECURE_SCHEME = "https://";
+    private static final String SOCKET_SCHEME = "unix://";
+    private static final String SECURE_SOCKET_SCHEME = "unixs://";
+    private static final int NO_PORT = -1;
     private static final int MAX_HOST_CHARS = 255;
 
     /** Creates a URL without TLS. */
@@ -48,7 +53,27 @@ public record HttpUrl(boolean secure, String host, int port) {
      * @throws IllegalArgumentException if the text is not such a URL; the message contains an example
      */
     public static HttpUrl parseInput(String text) {
-        HttpUrl url = parse(text);
+        return checked(parse(text), text);
+    }
+
+    /** Parses a URL as {@link #parseInput} does, but also accepts a Unix socket. */
+    public static HttpUrl parseClientInput(String text) {
+        if (!namesSocket(text)) {
+            return parseInput(text);
+        }
+        String path = text.substring(text.indexOf("://") + "://".length());
+        if (path.isEmpty()) {
+            throw new IllegalArgumentException("'" + text + "' has no path. Write one like unix:///run/jangada.sock");
+        }
+        return checked(new HttpUrl(text.startsWith(SECURE_SOCKET_SCHEME), path, NO_PORT), text);
+    }
+
+    /** Returns whether the text starts with the scheme of a Unix socket. */
+    static boolean namesSocket(String text) {
+        return text.startsWith(SOCKET_SCHEME) || text.startsWith(SECURE_SOCKET_SCHEME);
+    }
+
+    private static HttpUrl checked(HttpUrl url, String text) {
         // Spaces and commas separate the parts of a member's description.
         if (url.host.length() > MAX_HOST_CHARS
                 || url.host.codePoints().anyMatch(c -> c == ',' || Character.isSpaceChar(c) || SafeText.isUnsafe(c))) {
@@ -61,9 +86,14 @@ public record HttpUrl(boolean secure, String host, int port) {
         return new IllegalArgumentException("'" + text + "' is not a URL like http://127.0.0.1:2379");
     }
 
-    /** Returns {@code host:port}. */
+    /** Returns whether this is the address of a Unix socket. */
+    public boolean isSocket() {
+        return port == NO_PORT;
+    }
+
+    /** Returns {@code host:port}, or the path of a Unix socket. */
     public String authority() {
-        return host + ":" + port;
+        return isSocket() ? host : host + ":" + port;
     }
 
     /** Returns the host without the brackets of an IPv6 address. */
@@ -73,11 +103,14 @@ public record HttpUrl(boolean secure, String host, int port) {
 
     /** Returns whether only programs on the same machine can use the address. */
     public boolean isLoopback() {
-        return host.equals("localhost") || host.equals("[::1]") || host.matches("127\\.[0-9.]+");
+        return isSocket() || host.equals("localhost") || host.equals("[::1]") || host.matches("127\\.[0-9.]+");
     }
 
     @Override
     public String toString() {
+        if (isSocket()) {
+            return (secure ? SECURE_SOCKET_SCHEME : SOCKET_SCHEME) + host;
+        }
         return (secure ? SECURE_SCHEME : SCHEME) + authority();
     }
 

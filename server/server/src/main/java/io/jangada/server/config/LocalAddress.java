@@ -20,7 +20,7 @@ public final class LocalAddress {
      * its own machine.
      */
     static HttpUrl reachable(HttpUrl listen) {
-        if (!listen.bareHost().matches("[0.:]+")) {
+        if (listen.isSocket() || !listen.bareHost().matches("[0.:]+")) {
             return listen;
         }
         try (Stream<NetworkInterface> interfaces = NetworkInterface.networkInterfaces()) {

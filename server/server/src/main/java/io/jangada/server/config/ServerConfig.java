@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * The checked configuration of one server.
  *
- * @param listenClientUrls the addresses at which it listens for clients
+ * @param listeners the addresses at which it listens for clients
  * @param advertiseClientUrls the client addresses in member lists
- * @param listenPeerUrl the address at which it listens for other members
+ * @param listenPeerUrls the addresses at which it listens for other members
  * @param advertisePeerUrl the address at which other members connect
  * @param joins whether this member joins a running cluster if its data folder is empty
  * @param members the first members of the cluster, including this one; has no meaning for a member that joins
@@ -19,9 +19,9 @@ import java.util.List;
 public record ServerConfig(
         String name,
         Path dataDir,
-        List<HttpUrl> listenClientUrls,
+        ClientListeners listeners,
         List<HttpUrl> advertiseClientUrls,
-        HttpUrl listenPeerUrl,
+        List<HttpUrl> listenPeerUrls,
         HttpUrl advertisePeerUrl,
         boolean joins,
         List<InitialMember> members,
@@ -31,4 +31,17 @@ public record ServerConfig(
         ServerLimits limits,
         SecuritySettings security,
         StorageSettings storage,
-        HistoryLimit history) {}
+        HistoryLimit history) {
+    /** The file in the data folder that the first start creates. */
+    public static final String IDENTITY_FILE = "MEMBER";
+
+    /** Returns the addresses of {@code listen-client-urls}. */
+    public List<HttpUrl> listenClientUrls() {
+        return listeners.clientUrls();
+    }
+
+    /** Returns the first address at which the server listens for other members. */
+    public HttpUrl listenPeerUrl() {
+        return listenPeerUrls.get(0);
+    }
+}

@@ -15,11 +15,17 @@ public enum Setting {
     DATA_DIR("data-dir", "FOLDER", "<name>.jangada", "Folder of the log and the store; each member needs its own."),
     LISTEN_CLIENT_URLS(
             "listen-client-urls", "URLS", "http://127.0.0.1:2379", "Addresses for clients, separated by commas."),
+    LISTEN_CLIENT_HTTP_URLS(
+            "listen-client-http-urls",
+            "URLS",
+            "none",
+            "Addresses for HTTP without gRPC. If set, --listen-client-urls serves only gRPC."),
+    LISTEN_METRICS_URLS("listen-metrics-urls", "URLS", "none", "Further addresses for only metrics and health checks."),
     ADVERTISE_CLIENT_URLS(
             "advertise-client-urls", "URLS", "as --listen-client-urls", "Client addresses in member lists."),
-    LISTEN_PEER_URLS("listen-peer-urls", "URL", "http://127.0.0.1:2380", "Address for the other members."),
+    LISTEN_PEER_URLS("listen-peer-urls", "URLS", "http://127.0.0.1:2380", "Addresses for the other members."),
     INITIAL_ADVERTISE_PEER_URLS(
-            "initial-advertise-peer-urls", "URL", "as in --initial-cluster", "Address at which others connect."),
+            "initial-advertise-peer-urls", "URLS", "as in --initial-cluster", "Addresses at which others connect."),
     INITIAL_CLUSTER("initial-cluster", "NAME=URL,...", "this member alone", "First members, including this one."),
     INITIAL_CLUSTER_STATE(
             "initial-cluster-state",
@@ -43,6 +49,8 @@ public enum Setting {
     SLOW_REQUEST("slow-request", "MS", "500", "Requests that take more milliseconds are logged; 0 disables."),
     MAX_REQUEST_BYTES("max-request-bytes", "BYTES", "1572864", "Maximum size of a request."),
     MAX_PENDING_REQUESTS("max-pending-requests", "COUNT", "20000", "Requests in progress before more are rejected."),
+    MAX_CONCURRENT_STREAMS(
+            "max-concurrent-streams", "COUNT", "20000", "Calls of one connection at the same time; at most 20000."),
     FLOOD_SHARE("flood-share", "PERCENT", "10", "Deprecated; has no effect."),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
             "watch-progress-notify-interval",
@@ -179,7 +187,11 @@ public enum Setting {
 
     /** Returns whether a list without items means the default. */
     boolean mayBeEmpty() {
-        return this == CORS || this == JOIN || this == CIPHER_SUITES;
+        return this == CORS
+                || this == LISTEN_CLIENT_HTTP_URLS
+                || this == LISTEN_METRICS_URLS
+                || this == JOIN
+                || this == CIPHER_SUITES;
     }
 
     public String description() {

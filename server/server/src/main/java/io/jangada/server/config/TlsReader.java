@@ -39,7 +39,7 @@ final class TlsReader {
     }
 
     /** Returns how clients use TLS. */
-    TlsSettings clients(List<HttpUrl> listenUrls) {
+    TlsSettings clients(ClientListeners listeners) {
         Path certificates = file(Setting.CERT_FILE);
         Path key = file(Setting.KEY_FILE);
         Path authorities = file(Setting.TRUSTED_CA_FILE);
@@ -55,18 +55,16 @@ final class TlsReader {
                     Setting.CLIENT_CERT_AUTH,
                     "the authority that signs the certificates of clients is missing. Set it with --trusted-ca-file");
         }
-        for (HttpUrl url : listenUrls) {
-            if (url.secure() && certificates == null && !automatic) {
-                throw source.invalid(
-                        Setting.LISTEN_CLIENT_URLS,
-                        "https:// needs a certificate. Set --cert-file and --key-file, or --auto-tls true for a test");
+        listeners.bySetting().forEach((setting, urls) -> {
+            for (HttpUrl url : urls) {
+                if (url.secure() && certificates == null && !automatic) {
+                    throw source.invalid(
+                            setting,
+                            "TLS needs a certificate. Set --cert-file and --key-file, or --auto-tls true for a test");
+                }
+                requireTls(setting, url);
             }
-            if (!url.secure() && isTrue(Setting.REQUIRE_TLS) && !url.isLoopback()) {
-                throw source.invalid(
-                        Setting.LISTEN_CLIENT_URLS,
-                        "--require-tls allows http:// only on loopback addresses. Use https:// for " + url.authority());
-            }
-        }
+        });
         return new TlsSettings(
                 certificates,
                 key,
@@ -78,16 +76,20 @@ final class TlsReader {
                 versions());
     }
 
+    private void requireTls(Setting setting, HttpUrl url) {
+        if (!url.secure() && isTrue(Setting.REQUIRE_TLS) && !url.isLoopback()) {
+            throw source.invalid(
+                    setting,
+                    "--require-tls allows http:// only on loopback addresses. Use https:// for " + url.authority());
+        }
+    }
+
     /** Returns how members use TLS; null if they do not. */
     @Nullable
-    PeerTlsSettings peers(HttpUrl listen, HttpUrl advertised) {
+    PeerTlsSettings peers(List<HttpUrl> listen, HttpUrl advertised) {
         List<Setting> files = List.of(Setting.PEER_CERT_FILE, Setting.PEER_KEY_FILE, Setting.PEER_TRUSTED_CA_FILE);
-        if (!listen.secure()) {
-            if (isTrue(Setting.REQUIRE_TLS) && !listen.isLoopback()) {
-                throw source.invalid(
-                        Setting.LISTEN_PEER_URLS,
-                        "--require-tls allows http:// only on loopback addresses. Use https://");
-            }
+        listen.forEach(url -> requireTls(Setting.LISTEN_PEER_URLS, url));
+        if (listen.stream().noneMatch(HttpUrl::secure)) {
             if (advertised.secure()) {
                 throw source.invalid(
                         Setting.LISTEN_PEER_URLS,
@@ -101,6 +103,12 @@ final class TlsReader {
             return null;
         }
         boolean plainText = isTrue(Setting.PEER_ALLOW_PLAIN_TEXT);
+        if (!plainText && !listen.stream().allMatch(HttpUrl::secure)) {
+            throw source.invalid(
+                    Setting.LISTEN_PEER_URLS,
+                    "it mixes http:// and https://. Use one of them, or set --peer-allow-plain-text to accept both at"
+                            + " all these addresses");
+        }
         if (files.stream().noneMatch(this::isGiven) && isTrue(Setting.PEER_AUTO_TLS)) {
             return new PeerTlsSettings(null, plainText);
         }

@@ -56,17 +56,14 @@ final class FirstStart {
                     + "' (--name). Use a separate folder for each member");
         }
         if (!known.token().equals(config.clusterToken())) {
-            throw new StartException(
-                    "the data folder " + config.dataDir() + " (--data-dir) belongs to the cluster with the token '"
-                            + known.token() + "', not '" + config.clusterToken()
-                            + "' (--initial-cluster-token). Use an empty folder for a new cluster");
+            LOG.info("the cluster keeps its token: --initial-cluster-token has no effect after the first start");
         }
     }
 
     /** After the first start, the members are in the log, so changing this option has no effect. */
     private static void warnOfOtherMembers(ServerConfig config, Identity known) {
         Membership first = known.initial();
-        if (config.joins() || first.isNone()) {
+        if (config.joins() || first.isNone() || config.members().size() == 1) {
             return;
         }
         Membership named = Identity.ofFounder(config).initial();

@@ -8,6 +8,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.server.cluster.Identity;
+import io.jangada.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ import java.util.zip.CRC32C;
  * <p>The last line is a checksum of the other lines. Older program versions neither write nor check it.
  */
 public final class IdentityFile {
-    private static final String FILE = "MEMBER";
+    private static final String FILE = ServerConfig.IDENTITY_FILE;
     private static final String FORMAT = "1";
     private static final String CHECKSUM = "crc32c=";
 

@@ -77,7 +77,10 @@ public final class ClientTls implements AutoCloseable {
     }
 
     private static TlsCredentials selfSigned(List<HttpUrl> urls) throws GeneralSecurityException {
-        List<String> hosts = urls.stream().map(HttpUrl::bareHost).distinct().toList();
+        List<String> hosts = urls.stream()
+                .map(url -> url.isSocket() ? "localhost" : url.bareHost())
+                .distinct()
+                .toList();
         return TlsCredentials.of(KeyedCertificate.selfSigned(
                 CertificateProfile.tls("jangada", hosts, Set.of(CertificateProfile.Use.SERVER), VALIDITY)));
     }

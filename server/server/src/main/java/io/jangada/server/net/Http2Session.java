@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * much less time and memory for each call.
  */
 final class Http2Session extends Http2ConnectionHandler implements HttpSession {
-    /** The calls of one connection at the same time. Clients wait with further ones. */
-    private static final int MAX_STREAMS = 20_000;
-
     /** The content that can be on its way to the server. Streams have the default window of 64 KiB. */
     private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
@@ -112,14 +109,16 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
         });
     }
 
-    static Http2Session create(ConnectionParts client) {
-        return new Builder(client).build();
+    static Http2Session create(ConnectionParts client, int maxStreams) {
+        return new Builder(client, maxStreams).build();
     }
 
     private static final class Builder extends AbstractHttp2ConnectionHandlerBuilder<Http2Session, Builder> {
         private final ConnectionParts client;
+        private final int maxStreams;
 
-        Builder(ConnectionParts client) {
+        Builder(ConnectionParts client, int maxStreams) {
+            this.maxStreams = maxStreams;
             this.client = client;
         }
 
@@ -135,7 +134,7 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
             connection(connection);
             initialSettings(new Http2Settings()
                     .maxHeaderListSize(Limit.HEADER_BYTES.value())
-                    .maxConcurrentStreams(MAX_STREAMS));
+                    .maxConcurrentStreams(maxStreams));
             headerSensitivityDetector((name, value) -> !COMPRESSED_HEADERS.contains(name.toString()));
             decoderEnforceMaxRstFramesPerWindow(Limit.CONTROL_FRAMES.value(), RESET_SECONDS);
             encoderEnforceMaxRstFramesPerWindow(Limit.CONTROL_FRAMES.value(), RESET_SECONDS);

@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -12,12 +13,17 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -60,20 +66,16 @@ public final class HttpServer implements AutoCloseable {
         eventLoops.scheduleWithFixedDelay(budget::countSecond, 1, 1, TimeUnit.SECONDS);
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)
-                .channel(channelType(eventLoops))
                 .option(ChannelOption.SO_BACKLOG, MAX_UNACCEPTED_CONNECTIONS)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new AdaptiveRecvByteBufAllocator(64, 2048, MAX_READ_BYTES).maxMessagesPerRead(1));
         try {
             for (HttpAddress address : addresses) {
-                server.listening.add(bootstrap
+                ServerBootstrap own = bootstrap
                         .clone()
-                        .childHandler(server.new Connecting(address, routes, budget))
-                        .bind(address.address())
+                        .childHandler(server.new Connecting(address, routes.within(address.scope()), budget));
+                server.listening.add(bind(own, eventLoops, address.address())
                         .syncUninterruptibly()
                         .channel());
             }
@@ -82,6 +84,22 @@ public final class HttpServer implements AutoCloseable {
             server.stopListening();
             throw e;
         }
+    }
+
+    private static ChannelFuture bind(ServerBootstrap bootstrap, EventLoopGroup eventLoops, SocketAddress address) {
+        if (address instanceof UnixDomainSocketAddress socket) {
+            return usesEpoll(eventLoops)
+                    ? bootstrap
+                            .channel(EpollServerDomainSocketChannel.class)
+                            .bind(new DomainSocketAddress(socket.getPath().toString()))
+                    : bootstrap.channel(NioServerDomainSocketChannel.class).bind(socket);
+        }
+        return bootstrap
+                .channel(channelType(eventLoops))
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .bind(address);
     }
 
     /** Runs a task after a pause, and after each event loop has looked at its sockets again. */
@@ -113,7 +131,9 @@ public final class HttpServer implements AutoCloseable {
                 drop(channel);
                 return;
             }
-            InetAddress remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+            InetAddress remote = channel.remoteAddress() instanceof InetSocketAddress tcp
+                    ? tcp.getAddress()
+                    : InetAddress.getLoopbackAddress();
             Turns turns = new Turns(channel.eventLoop());
             Account account = budget.open(remote, turns::addFirst);
             if (account == null) {
@@ -129,20 +149,27 @@ public final class HttpServer implements AutoCloseable {
                 channel.pipeline().addLast(new PlainTextAnswer());
                 tls.accept(channel.pipeline());
             }
-            channel.pipeline().addLast(client.input(), new ProtocolDetector(client));
+            channel.pipeline().addLast(client.input(), new ProtocolDetector(client, address.maxStreams()));
         }
     }
 
     /** Returns the type of listening channels for these event loops. */
     public static Class<? extends ServerChannel> channelType(EventLoopGroup eventLoops) {
-        return eventLoops instanceof IoEventLoopGroup loops && loops.isIoType(EpollIoHandler.class)
-                ? EpollServerSocketChannel.class
-                : NioServerSocketChannel.class;
+        return usesEpoll(eventLoops) ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    /** Returns the port number of the first address. */
+    private static boolean usesEpoll(EventLoopGroup eventLoops) {
+        return eventLoops instanceof IoEventLoopGroup loops && loops.isIoType(EpollIoHandler.class);
+    }
+
+    /** Returns the port number of the first TCP address; 0 if there is none. */
     public int port() {
-        return ((InetSocketAddress) listening.get(0).localAddress()).getPort();
+        for (Channel channel : listening) {
+            if (channel.localAddress() instanceof InetSocketAddress tcp) {
+                return tcp.getPort();
+            }
+        }
+        return 0;
     }
 
     /** Accepts no more connections. */

@@ -13,8 +13,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private static final byte[] HTTP2 = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
     private final ConnectionParts connection;
+    private final int maxStreams;
 
-    ProtocolDetector(ConnectionParts connection) {
+    ProtocolDetector(ConnectionParts connection, int maxStreams) {
+        this.maxStreams = maxStreams;
         this.connection = connection;
     }
 
@@ -29,7 +31,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             }
         }
         if (count == HTTP2.length) {
-            context.pipeline().replace(this, "session", Http2Session.create(connection));
+            context.pipeline().replace(this, "session", Http2Session.create(connection, maxStreams));
         }
     }
 

@@ -20,6 +20,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.TlsSettings;
@@ -81,7 +82,8 @@ public final class TestPort implements AutoCloseable {
                 limits,
                 memory,
                 Timing.DEFAULT);
-        port = ClientPort.open(backend, List.of(new HttpUrl("127.0.0.1", 0)), TlsSettings.NONE, null);
+        port = ClientPort.open(
+                backend, ClientListeners.of(List.of(new HttpUrl("127.0.0.1", 0))), TlsSettings.NONE, null);
     }
 
     /** Returns two members in a group with this identity; 0 stands for a group that may have older members. */

@@ -233,7 +233,7 @@ class ConfigReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            NAME               | a b                       | use 1 to 64 letters
+            NAME               | a b                       | use 1 to 255 letters
             LISTEN_CLIENT_URLS | 127.0.0.1:2379            | '127.0.0.1:2379' is not a URL like http://127.0.0.1:2379
             LISTEN_CLIENT_URLS | https://127.0.0.1:2379    | needs a certificate. Set --cert-file and --key-file
             CERT_FILE          | a.crt                     | its private key is missing. Set it with --key-file
@@ -242,7 +242,11 @@ class ConfigReaderTest {
             CLIENT_CERT_AUTH   | yes                       | it must be 'true' or 'false'
             TLS_MIN_VERSION    | TLS1.1                    | it must be one of TLS1.2, TLS1.3
             LISTEN_CLIENT_URLS | http://127.0.0.1:99999    | is not a URL
-            LISTEN_PEER_URLS   | http://a:1,http://b:2     | exactly one URL
+            LISTEN_PEER_URLS   | http://a:1,https://b:2    | it mixes http:// and https://
+            LISTEN_PEER_URLS   | unix://peers              | only over TCP
+            LISTEN_CLIENT_URLS | unix://                   | has no path
+            LISTEN_METRICS_URLS | http://127.0.0.1:2379    | is already in --listen-client-urls
+            LISTEN_METRICS_URLS | https://127.0.0.1:2381   | needs a certificate
             CORS               | http://a,example.org      | 'example.org' is not an origin like https://
             INITIAL_CLUSTER    | n7=http://127.0.0.1:1     | this member, 'default' (--name), but contains only n7
             INITIAL_CLUSTER    | http://127.0.0.1:1        | does not have the form n1=http://127.0.0.1:2380

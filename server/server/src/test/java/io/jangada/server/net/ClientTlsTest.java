@@ -17,6 +17,7 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.client.ServerTrust;
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.TlsSettings;
 import io.jangada.transport.tls.TlsCredentials;
@@ -85,7 +86,7 @@ class ClientTlsTest {
         TlsFiles server = write("server", authority.issue(own));
         return ClientPort.open(
                 member.backend(),
-                List.of(new HttpUrl(true, "127.0.0.1", 0)),
+                ClientListeners.of(List.of(new HttpUrl(true, "127.0.0.1", 0))),
                 new TlsSettings(
                         server.certificates(),
                         server.key(),

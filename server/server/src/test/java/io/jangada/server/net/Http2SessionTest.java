@@ -32,7 +32,7 @@ class Http2SessionTest {
         Account account = Objects.requireNonNull(budget.open(InetAddress.getLoopbackAddress(), turns::addFirst));
         Input input = new Input(account, turns, channel);
         ConnectionParts client = new ConnectionParts(routes, new HttpSessions(), account, turns, input);
-        channel.pipeline().addLast(input, Http2Session.create(client));
+        channel.pipeline().addLast(input, Http2Session.create(client, 20_000));
     }
 
     private void send(Http2Frames frames) {

@@ -28,6 +28,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
@@ -130,7 +131,7 @@ abstract class ClientPortTarget implements FuzzTarget {
                 config.limits(),
                 budget,
                 config.timing());
-        port = ClientPort.open(backend, List.of(new HttpUrl(HOST, 0)), TlsSettings.NONE, null);
+        port = ClientPort.open(backend, ClientListeners.of(List.of(new HttpUrl(HOST, 0))), TlsSettings.NONE, null);
         appender.start();
         log.addAppender(appender);
     }
