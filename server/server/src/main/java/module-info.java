@@ -5,6 +5,7 @@ module io.jangada.server {
     requires com.google.protobuf.util;
     requires info.picocli;
     requires java.naming;
+    requires jdk.management;
     requires io.grpc;
     requires io.grpc.netty;
     requires io.grpc.services;
@@ -12,6 +13,7 @@ module io.jangada.server {
     requires io.jangada;
     requires io.jangada.etcd;
     requires io.jangada.kv;
+    requires io.jangada.micrometer;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.codec.http;

@@ -87,6 +87,23 @@ public interface MetricsListener {
     default void trafficMeasured(long sentBytes, long receivedBytes, long droppedMessages, long decodingNanos) {}
 
     /**
+     * Reports the totals of the transport for one peer, for each peer after {@link #trafficMeasured}.
+     *
+     * @param peer the {@link io.jangada.core.model.NodeId#value value} of its identity
+     * @param connected whether this node has a connection on which it can send to the peer
+     * @param droppedMessages the messages for the peer that were not sent
+     * @param roundTripNanos the time until the response to a heartbeat, if one has arrived in the last second, else −1.
+     *     Only a leader sends heartbeats
+     */
+    default void peerMeasured(
+            long peer,
+            boolean connected,
+            long sentBytes,
+            long receivedBytes,
+            long droppedMessages,
+            long roundTripNanos) {}
+
+    /**
      * Reports the fill of the queues, once a second. Called by the event loop of the node. If a limit is reached, the
      * node rejects commands with an {@link io.jangada.api.error.OverloadedException}.
      *

@@ -1,5 +1,8 @@
 package io.jangada.transport;
 
+import io.jangada.core.model.NodeId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of a transport, for {@link TransportStats}. */
@@ -19,6 +22,16 @@ final class Counters {
     final LongAdder connectionsRefused = new LongAdder();
     final LongAdder malformedFrames = new LongAdder();
     final LongAdder identityRefused = new LongAdder();
+
+    /** The traffic of the current {@link Peers}. */
+    final Map<NodeId, PeerTraffic> peers = new ConcurrentHashMap<>();
+
+    private final PeerTraffic ofOthers = new PeerTraffic();
+
+    /** Returns the counters of a node. They are never reported if it is not a peer. */
+    PeerTraffic of(NodeId node) {
+        return peers.getOrDefault(node, ofOthers);
+    }
 
     TransportStats snapshot() {
         return new TransportStats(

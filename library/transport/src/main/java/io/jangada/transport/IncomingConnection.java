@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.api.internal.SafeText;
+import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;
@@ -194,6 +195,9 @@ final class IncomingConnection extends ByteToMessageDecoder {
                 in.skipBytes(size);
                 messages++;
                 bytes += size;
+                if (frame.message() instanceof HeartbeatResponse response) {
+                    context.counters().of(peer).received(frame.group(), response);
+                }
                 context.receivers().deliver(frame);
             }
         } finally {
@@ -202,6 +206,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
             }
             context.counters().receivedMessages.add(messages);
             context.counters().receivedBytes.add(bytes);
+            context.counters().of(peer).receivedBytes.add(bytes);
             context.receivers().decodingNanos.add(System.nanoTime() - startNanos);
         }
     }

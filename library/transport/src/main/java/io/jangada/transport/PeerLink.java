@@ -66,6 +66,11 @@ final class PeerLink implements Dialer.Events {
         return AddressText.same(target.address(), address);
     }
 
+    /** Returns whether messages can be sent. Thread-safe. */
+    boolean isReady() {
+        return ready != null;
+    }
+
     /** Sends a message or drops it. Thread-safe; never blocks. */
     void send(OutgoingFrame frame) {
         if (frame.kind() == ConnectionKind.BULK) {

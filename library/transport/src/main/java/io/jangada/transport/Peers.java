@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.MetricsListener;
 import io.jangada.core.model.NodeId;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -74,6 +75,18 @@ final class Peers {
         }
     }
 
+    void reportTraffic(MetricsListener listener) {
+        context.counters().peers.forEach((id, traffic) -> {
+            PeerLink link = find(id);
+            traffic.report(id, link != null && link.isReady(), listener);
+        });
+    }
+
+    private Peer newPeer(NodeId id) {
+        context.counters().peers.put(id, new PeerTraffic());
+        return new Peer(id);
+    }
+
     /** Updates the peers after the memberships have changed. */
     synchronized void update() {
         if (closed) {
@@ -81,7 +94,7 @@ final class Peers {
         }
         Set<NodeId> members = context.directory().members();
         for (NodeId id : members) {
-            Peer peer = peers.computeIfAbsent(id, Peer::new);
+            Peer peer = peers.computeIfAbsent(id, this::newPeer);
             peer.member = true;
             connect(peer);
         }
@@ -107,7 +120,7 @@ final class Peers {
                     >= context.config().limits().maxUnknownPeers()) {
                 return false;
             }
-            peer = new Peer(id);
+            peer = newPeer(id);
             peers.put(id, peer);
             disconnectLater(peer);
         }
@@ -181,6 +194,7 @@ final class Peers {
             return;
         }
         peers.remove(peer.id);
+        context.counters().peers.remove(peer.id);
         PeerLink link = peer.link;
         if (link != null) {
             context.throttle()

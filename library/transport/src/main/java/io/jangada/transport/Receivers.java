@@ -93,6 +93,7 @@ final class Receivers {
 
     /** Reports a message that was dropped before any byte of it was sent. */
     void notSent(GroupId group, Message message) {
+        counters.of(message.to()).droppedMessages.increment();
         MessageReceiver receiver = byGroup.get(group);
         if (receiver == null) {
             return;

@@ -170,6 +170,7 @@ final class SendQueue {
         }
         context.counters().sentMessages.add(batch.size());
         context.counters().sentBytes.add(bytes);
+        context.counters().of(batch.get(0).message().to()).sentBytes.add(bytes);
         batch.clear();
         queuedBytes.addAndGet(-cost);
         writesOpen++;

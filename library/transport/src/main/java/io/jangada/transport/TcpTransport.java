@@ -5,6 +5,7 @@ import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.transport.wire.OutgoingFrame;
@@ -151,6 +152,7 @@ public final class TcpTransport implements Transport {
                 total.receivedBytes(),
                 dropped,
                 context.receivers().decodingNanos.sum());
+        peers.reportTraffic(listener);
     }
 
     /** Registers the receiver of a group, and reports to it all peers that are already connected. */
@@ -196,6 +198,9 @@ public final class TcpTransport implements Transport {
         if (frame.size() > context.config().limits().maxFrameBytes()) {
             dropTooLarge(frame);
             return;
+        }
+        if (message instanceof HeartbeatRequest heartbeat) {
+            context.counters().of(message.to()).sending(group.value(), heartbeat);
         }
         link.send(frame);
     }

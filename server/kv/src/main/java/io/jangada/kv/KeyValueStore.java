@@ -9,6 +9,8 @@ import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.MemoryEngine;
 import io.jangada.kv.engine.RocksEngine;
+import io.jangada.kv.index.KeyRange;
+import io.jangada.kv.index.Moment;
 import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.Bytes;
@@ -37,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -254,6 +257,30 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         try (View view = generations.acquire()) {
             return view.meta().revision();
         }
+    }
+
+    /** Returns the number of keys, in constant time. Thread-safe. */
+    public long keyCount() {
+        try (View view = generations.acquire()) {
+            return view.index().count(KeyRange.ALL, Moment.NOW);
+        }
+    }
+
+    /**
+     * Measures the keys with a prefix. Visits all their versions in memory, and reads no value. Thread-safe.
+     *
+     * @param writesAfter only events after this revision, and after the compact revision, count as recent writes
+     * @param hasTime is called after every few thousand versions; if it returns false, the result is incomplete
+     */
+    public StoreUsage usage(UsageQuery query, long writesAfter, BooleanSupplier hasTime) {
+        try (View view = generations.acquire()) {
+            return UsageScan.run(view, query, writesAfter, hasTime);
+        }
+    }
+
+    /** Returns the numbers of applied operations. */
+    public AppliedCounts appliedCounts() {
+        return writer.counts;
     }
 
     /** Returns the oldest revision that can be read; −1 before the first compaction. */

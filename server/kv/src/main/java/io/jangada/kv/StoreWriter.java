@@ -24,6 +24,7 @@ final class StoreWriter {
     private final Watches watches;
     private final Runnable stopExecutor;
     private final StateMarks marks = new StateMarks();
+    final AppliedCounts counts = new AppliedCounts();
     /** The last applied entry. Its term is 0 while a store of an older program version provides only a lower bound. */
     private volatile LogPosition applied;
 
@@ -89,6 +90,7 @@ final class StoreWriter {
         KvRequest request = KvCommands.decodeEntry(index, term, command);
         KvResponse response = responses.apply(openBatch(), index, term, request);
         marks.applied(index, response.revision(), request);
+        counts.count(request, response);
         failed = false;
         return response;
     }

@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.Backend;
+import io.jangada.server.api.KeyUsage;
 import io.jangada.server.api.OpenStreams;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
@@ -17,7 +18,7 @@ import io.jangada.server.net.HttpServer;
 import io.jangada.server.net.Routes;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.UnavailableRoutes;
-import io.jangada.server.observe.MetricSources;
+import io.jangada.server.observe.ServerActivity;
 import io.jangada.transport.PeerTls;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -43,8 +44,8 @@ public final class ClientPort implements AutoCloseable {
     private final @Nullable Calls calls;
     private final @Nullable ClientTls tls;
 
-    /** The services of a port that accepts calls, and their long calls. */
-    private record Calls(GrpcServices services, OpenStreams streams) {}
+    /** The services of a port that accepts calls, and their long calls and their measurements. */
+    private record Calls(GrpcServices services, OpenStreams streams, ServerActivity activity) {}
 
     private ClientPort(HttpServer server, EventLoopGroup eventLoops, @Nullable Calls calls, @Nullable ClientTls tls) {
         this.tls = tls;
@@ -62,11 +63,14 @@ public final class ClientPort implements AutoCloseable {
             Backend backend, ClientListeners urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
         Duration leaderPatience = Duration.ofNanos(3 * backend.timing().electionTimeoutMaxNanos());
         OpenStreams streams = new OpenStreams(backend.watch(), leaderPatience);
-        GrpcServices services = new GrpcServices(new ApiServices(backend, streams), ApiServices.limits(backend));
+        KeyUsage usage = new KeyUsage(backend);
+        GrpcServices services = new GrpcServices(new ApiServices(backend, streams, usage), ApiServices.limits(backend));
         ClientTls tls = tlsFor(urls, tlsSettings);
-        ClientRoutes routes =
-                new ClientRoutes(backend, services, MetricSources.of(backend.node(), expiries(tls, peerTls)));
-        return listen(urls, tls, routes, backend.budget(), new Calls(services, streams));
+        ServerActivity activity = ServerActivity.begin(backend, services.limits().counts(), usage, expiries(tls, peerTls));
+        ClientRoutes routes = new ClientRoutes(backend, services, activity);
+        ClientPort port = listen(urls, tls, routes, backend.budget(), new Calls(services, streams, activity));
+        usage.begin(port.timer());
+        return port;
     }
 
     /** Listens as {@link #open} does, but rejects all calls with this error. */
@@ -168,6 +172,9 @@ public final class ClientPort implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         server.close();
+        if (calls != null) {
+            calls.activity().close();
+        }
         if (tls != null) {
             tls.close();
         }

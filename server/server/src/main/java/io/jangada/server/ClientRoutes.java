@@ -9,25 +9,25 @@ import io.jangada.server.net.HttpAddress;
 import io.jangada.server.net.JsonGateway;
 import io.jangada.server.net.Response;
 import io.jangada.server.net.Routes;
-import io.jangada.server.observe.MetricSources;
 import io.jangada.server.observe.PlainEndpoints;
+import io.jangada.server.observe.ServerActivity;
 import org.jspecify.annotations.Nullable;
 
 /** Distributes the requests of clients: gRPC calls, calls with JSON, and requests to the plain endpoints. */
 final class ClientRoutes implements Routes {
     private final Backend backend;
     private final GrpcServices grpc;
-    private final MetricSources metrics;
+    private final ServerActivity activity;
 
     /** Created for the first request, because many servers in tests get only gRPC calls. */
     private @Nullable HttpRoutes http;
 
     private record HttpRoutes(CrossOriginAccess origins, JsonGateway json, PlainEndpoints plain) {}
 
-    ClientRoutes(Backend backend, GrpcServices grpc, MetricSources metrics) {
+    ClientRoutes(Backend backend, GrpcServices grpc, ServerActivity activity) {
         this.backend = backend;
         this.grpc = grpc;
-        this.metrics = metrics;
+        this.activity = activity;
     }
 
     @Override
@@ -75,7 +75,7 @@ final class ClientRoutes implements Routes {
         if (http == null) {
             WebOrigins origins = backend.limits().webOrigins();
             JsonGateway json = new JsonGateway(grpc, origins);
-            http = new HttpRoutes(new CrossOriginAccess(origins), json, new PlainEndpoints(backend, metrics));
+            http = new HttpRoutes(new CrossOriginAccess(origins), json, new PlainEndpoints(backend, activity));
         }
         return http;
     }

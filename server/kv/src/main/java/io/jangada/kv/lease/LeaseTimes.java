@@ -156,6 +156,11 @@ public final class LeaseTimes {
         return countdowns.isEmpty();
     }
 
+    /** Returns the number of leases. */
+    public synchronized int count() {
+        return countdowns.size();
+    }
+
     /** Returns the IDs of all leases. */
     public synchronized List<Long> ids() {
         return countdowns.keySet().stream().sorted().toList();

@@ -103,6 +103,7 @@ public final class Watch implements AutoCloseable {
                 throw e;
             }
         }
+        watches.delivered.add(batch.events().size());
         if (batch.compactRevision() != 0) {
             close();
         }

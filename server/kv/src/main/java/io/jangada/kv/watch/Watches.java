@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,8 @@ public final class Watches {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     /** The number of steps that have begun. A poll during which it changes may have missed its listener. */
     private final AtomicLong wakeUps = new AtomicLong();
+
+    final LongAdder delivered = new LongAdder();
 
     private volatile boolean active;
     /** The thread that applied the last change. */
@@ -149,6 +152,16 @@ public final class Watches {
     @Nullable
     View stateIfOpen() {
         return states.get();
+    }
+
+    /** Returns the number of open watches. */
+    public synchronized long count() {
+        return subscribers.values().stream().mapToLong(all -> all.watches().size()).sum();
+    }
+
+    /** Returns the number of events that all watches have delivered. */
+    public long deliveredEvents() {
+        return delivered.sum();
     }
 
     long wakeUps() {

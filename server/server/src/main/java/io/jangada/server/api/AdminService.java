@@ -23,6 +23,9 @@ import io.jangada.etcd.admin.StateRequest;
 import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.admin.TransferRequest;
 import io.jangada.etcd.admin.TransferResponse;
+import io.jangada.etcd.admin.UsageRequest;
+import io.jangada.etcd.admin.UsageResponse;
+import io.jangada.kv.UsageQuery;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.cluster.MemberAddress;
@@ -30,6 +33,7 @@ import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerLimits;
+import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
 import java.util.HashMap;
@@ -50,13 +54,15 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final EtcdHeaders headers;
     private final ServerLimits limits;
     private final StoreReads reads;
+    private final KeyUsage usage;
 
-    AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits) {
+    AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
         this.headers = headers;
         this.limits = limits;
+        this.usage = usage;
         this.reads = new StoreReads(backend.readPool());
     }
 
@@ -91,6 +97,19 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setStalledMillis(disk.stall().forNanos() / 1_000_000)
                 .setWaitingWrites(disk.stall().waitingWrites())
                 .build();
+    }
+
+    @Override
+    public void usage(UsageRequest request, StreamObserver<UsageResponse> observer) {
+        UnaryCall<UsageResponse> call = UnaryCall.begin("usage", observer, limits);
+        call.step(() -> {
+            UsageQuery query = UsageMessages.query(request);
+            call.concerns(query.range());
+            call.enter(CallStage.READ);
+            call.after(
+                    usage.measure(call.caller(), query, call.deadlineNanos()),
+                    result -> reads.sendNow(call, StoreReads.whole(() -> UsageMessages.response(result, headers))));
+        });
     }
 
     @Override

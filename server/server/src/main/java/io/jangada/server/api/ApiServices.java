@@ -14,6 +14,7 @@ import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerLimits;
+import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.CallRules;
 import io.jangada.server.net.GrpcServices;
 import io.jangada.server.net.ServerError;
@@ -51,17 +52,19 @@ public final class ApiServices implements GrpcServices.Source {
 
     private final Backend backend;
     private final OpenStreams streams;
+    private final KeyUsage usage;
     private final EtcdHeaders headers;
     private final ServerLimits calls;
     private final Commands commands;
     private final Map<String, ServerServiceDefinition> created = new HashMap<>();
     private @Nullable WaitingClients waiting;
 
-    public ApiServices(Backend backend, OpenStreams streams) {
+    public ApiServices(Backend backend, OpenStreams streams, KeyUsage usage) {
         // Services are created for their first call, but a missing library must fail the start.
         Class<?> unused = KVGrpc.class;
         this.backend = backend;
         this.streams = streams;
+        this.usage = usage;
         this.headers = new EtcdHeaders(backend.clusterView(), backend.node());
         this.calls = backend.limits();
         this.commands = new Commands(backend);
@@ -75,7 +78,8 @@ public final class ApiServices implements GrpcServices.Source {
                 () -> backend.requests().pending()
                                 + backend.readPool().small().getQueue().size()
                         > BUSY_REQUESTS,
-                GrpcErrors::statusOf);
+                GrpcErrors::statusOf,
+                new CallCounts(() -> backend.access().nameOf(Caller.current())));
     }
 
     private static void requireUser(Backend backend, String method) {
@@ -104,7 +108,7 @@ public final class ApiServices implements GrpcServices.Source {
             case ClusterGrpc.SERVICE_NAME -> checked(new ClusterService(backend, headers, calls).bindService());
             case MaintenanceGrpc.SERVICE_NAME ->
                 checked(new MaintenanceService(backend, headers, commands, calls).bindService());
-            case AdminGrpc.SERVICE_NAME -> checked(new AdminService(backend, headers, calls).bindService());
+            case AdminGrpc.SERVICE_NAME -> checked(new AdminService(backend, headers, calls, usage).bindService());
             case WatchGrpc.SERVICE_NAME -> checked(new WatchService(backend, headers, streams).bindService());
             case LeaseGrpc.SERVICE_NAME ->
                 checked(new LeaseService(backend, headers, commands, calls, streams).bindService());

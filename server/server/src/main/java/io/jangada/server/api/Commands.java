@@ -21,6 +21,7 @@ import io.jangada.server.cluster.ClusterFeature;
 import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.cluster.IndexQuota;
+import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.time.Duration;
@@ -97,6 +98,8 @@ final class Commands {
 
     /** Executes a command. The future fails if the store rejects it. */
     CompletableFuture<KvResponse> propose(KvRequest request, UnaryCall<?> call) {
+        call.concerns(request);
+        call.enter(CallStage.COMMIT);
         return propose(access.authorized(call.caller(), request), call.deadlineNanos(), call.eventLoop())
                 .whenComplete((response, failure) -> {
                     if (failure == null) {
@@ -156,6 +159,7 @@ final class Commands {
 
     /** Returns a future that completes when this member's store is recent enough for a linearizable read. */
     CompletableFuture<Long> readBarrier(UnaryCall<?> call) {
+        call.enter(CallStage.CONFIRM);
         return requests.readBarrier(call.deadlineNanos(), call.eventLoop());
     }
 }

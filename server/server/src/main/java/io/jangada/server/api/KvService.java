@@ -30,6 +30,7 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ExplainedException;
+import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +104,7 @@ final class KvService extends KVGrpc.KVImplBase {
         UnaryCall<RangeResponse> call = UnaryCall.begin("range", observer, limits);
         call.step(() -> {
             io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
+            call.concerns(range);
             RequestRules.check(range);
             Function<LongConsumer, RangeResponse> query = query(call, range);
             if (range.rangeEnd().isEmpty()) {
@@ -167,6 +169,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 throw new KvException(KvError.TOO_MANY_OPS);
             }
             if (TxnRequests.isReadOnly(txn)) {
+                call.concerns(txn);
                 RequestRules.check(txn);
                 read(
                         call,
@@ -241,6 +244,8 @@ final class KvService extends KVGrpc.KVImplBase {
     }
 
     private CompletableFuture<KvResponse> propose(UnaryCall<?> call, KvRequest request) {
+        call.concerns(request);
+        call.enter(CallStage.COMMIT);
         CompletableFuture<KvResponse> done =
                 commands.submit(access.authorized(call.caller(), request), call.deadlineNanos(), call.eventLoop());
         return TxnRequests.deletes(request) ? done.exceptionallyCompose(KvService::explainLackOfSpace) : done;
@@ -268,6 +273,7 @@ final class KvService extends KVGrpc.KVImplBase {
         if (serializable) {
             here.run();
         } else {
+            call.enter(CallStage.CONFIRM);
             call.after(requests.readBarrier(call.deadlineNanos(), call.eventLoop()), index -> here.run());
         }
     }

@@ -1,6 +1,7 @@
 package io.jangada.server.api;
 
 import io.jangada.etcd.admin.StateRequest;
+import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.StatusRequest;
@@ -25,6 +26,7 @@ final class LearnerRules {
         }
         return request instanceof StatusRequest
                 || request instanceof StateRequest
+                || request instanceof UsageRequest
                 || request instanceof SnapshotRequest;
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.server.api.StreamedRange.Framing;
+import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
@@ -113,6 +114,7 @@ final class StoreReads {
         private long chargedBytes;
 
         Read(UnaryCall<T> call, Function<LongConsumer, T> query, @Nullable Runnable ifLarge) {
+            call.enter(CallStage.READ);
             this.call = call;
             this.query = query;
             this.ifLarge = ifLarge;

@@ -7,12 +7,12 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.config.ServerLimits;
+import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import io.netty.channel.EventLoop;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>The response is encoded and sent on the event loop of the call's connection. Each call gets exactly one response,
  * whatever fails; later ones are ignored.
  */
-final class UnaryCall<T extends MessageLite> {
+final class UnaryCall<T extends MessageLite> extends TimedCall {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryCall.class);
 
     /** If a client sets a shorter timeout than the server, it gets its response this long before its own timeout. */
@@ -39,11 +39,7 @@ final class UnaryCall<T extends MessageLite> {
     private final StreamObserver<T> observer;
     private final IncomingCall context;
     private final EventLoop eventLoop;
-    /** A call that takes longer is logged, unless this is zero. */
-    private Duration slow;
-
     private final Caller caller = Caller.current();
-    private final long startNanos = System.nanoTime();
     private final long deadlineNanos;
     /** Releases the memory of the response objects, or of the work for a call that was canceled. */
     private volatile Runnable release = () -> {};
@@ -61,18 +57,18 @@ final class UnaryCall<T extends MessageLite> {
     private long appliedAt;
 
     private UnaryCall(String method, StreamObserver<T> observer, IncomingCall context, ServerLimits limits) {
+        super(method, context, limits.slowRequest());
         this.method = method;
         this.observer = observer;
         this.context = context;
         this.eventLoop = context.eventLoop();
-        this.slow = limits.slowRequest();
         long clientMillis = context.timeoutMillis();
         long allowedMillis = limits.requestTimeout().toMillis();
         if (clientMillis > 0) {
             long margin = Math.min(CLIENT_MARGIN_MILLIS, clientMillis / 10);
             allowedMillis = Math.min(allowedMillis, clientMillis - margin);
         }
-        this.deadlineNanos = startNanos + allowedMillis * 1_000_000;
+        this.deadlineNanos = enter(CallStage.EXECUTE) + allowedMillis * 1_000_000;
     }
 
     /** Starts a call that has just been received. Call this on its event loop. */
@@ -92,7 +88,7 @@ final class UnaryCall<T extends MessageLite> {
     static <T extends MessageLite> UnaryCall<T> beginWaiting(
             String method, StreamObserver<T> observer, ServerLimits limits) {
         UnaryCall<T> call = begin(method, observer, limits);
-        call.slow = Duration.ZERO;
+        call.neverSlow();
         return call;
     }
 
@@ -162,6 +158,7 @@ final class UnaryCall<T extends MessageLite> {
 
     /** Sends the supplied response, or the error that the supplier throws. The supplier runs on the event loop. */
     void reply(Supplier<T> answer) {
+        enter(CallStage.RESPOND);
         onEventLoop(() -> send(answer.get()));
     }
 
@@ -180,7 +177,7 @@ final class UnaryCall<T extends MessageLite> {
             }
             UnsentResponse.follow(context, range.bytes());
             range.sendTo(context);
-            noteIfSlow("ok");
+            noteIfSlow("ok", range.bytes());
         });
     }
 
@@ -240,6 +237,9 @@ final class UnaryCall<T extends MessageLite> {
     /** The command of a canceled call stays in memory until it has an outcome, which the deadline ensures. */
     private synchronized void cancelled() {
         LOG.debug("the client canceled its call of {}", method);
+        if (!ended) {
+            noteIfSlow("canceled by the client", 0);
+        }
         ended = true;
         Charge work = charge().detachWork();
         Future<?> late = eventLoop.schedule(work::close, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -269,21 +269,14 @@ final class UnaryCall<T extends MessageLite> {
         }
         release.run();
         UnsentResponse.follow(context, answer.getSerializedSize());
-        noteIfSlow("ok");
+        noteIfSlow("ok", answer.getSerializedSize());
     }
 
     private void sendError(Status status) {
         ended = true;
         endAction.run();
         observer.onError(new StatusRuntimeException(status));
-        noteIfSlow(String.valueOf(status.getDescription()));
-    }
-
-    private void noteIfSlow(String outcome) {
-        long tookMillis = (System.nanoTime() - startNanos) / 1_000_000;
-        if (!slow.isZero() && tookMillis > slow.toMillis()) {
-            LOG.warn("slow request: {} took {} ms: {}", method, tookMillis, outcome);
-        }
+        noteIfSlow(String.valueOf(status.getDescription()), 0);
     }
 
     /** Replaces a lack of memory by an error that clients know: a rejection, or an unknown outcome. */

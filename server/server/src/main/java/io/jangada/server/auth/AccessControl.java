@@ -56,6 +56,15 @@ public final class AccessControl {
         return userOf(caller, store.auth());
     }
 
+    /** Returns the name of a caller's user, for the log; empty without authentication or valid credentials. */
+    public String nameOf(Caller caller) {
+        try {
+            return store.auth().isEnabled() ? userOf(caller).name() : "";
+        } catch (KvException | ServerException e) {
+            return "";
+        }
+    }
+
     User userOf(Caller caller, AuthState state) {
         String token = caller.token();
         if (token != null) {

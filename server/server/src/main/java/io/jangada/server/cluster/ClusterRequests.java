@@ -3,12 +3,17 @@ package io.jangada.server.cluster;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.server.net.Limit;
+import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends client requests to the node.
@@ -24,10 +29,18 @@ import java.util.function.Supplier;
  * @param <R> the result of a command
  */
 public final class ClusterRequests<R> {
+    private static final Set<ServerError> OUTAGES =
+            Set.of(ServerError.TIMED_OUT, ServerError.NO_LEADER, ServerError.LEADER_FAILED, ServerError.STOPPED);
+
     private final RaftNode<R> node;
     private final LeaderWatch watch;
     private final int maxPending;
     private final AtomicInteger pending = new AtomicInteger();
+    private final LongAdder pendingProposals = new LongAdder();
+    private final LongAdder failedProposals = new LongAdder();
+    private final LongAdder failedReads = new LongAdder();
+    private final BiConsumer<Object, Throwable> proposalEnded = this::proposalEnded;
+    private final BiConsumer<Object, Throwable> readEnded = this::readEnded;
     private final Deadlines deadlines = new Deadlines();
 
     public ClusterRequests(RaftNode<R> node, LeaderWatch watch, int maxPending) {
@@ -43,7 +56,7 @@ public final class ClusterRequests<R> {
      * @param timer checks the deadline
      */
     public CompletableFuture<R> propose(byte[] command, long deadlineNanos, ScheduledExecutorService timer) {
-        return admit(() -> proposeUnlessLagging(command), deadlineNanos, timer);
+        return admit(() -> proposeUnlessLagging(command), true, deadlineNanos, timer);
     }
 
     /** Replicates a command. The guard runs or rejects each attempt. */
@@ -52,7 +65,7 @@ public final class ClusterRequests<R> {
             Function<Supplier<CompletableFuture<R>>, CompletableFuture<R>> guard,
             long deadlineNanos,
             ScheduledExecutorService timer) {
-        return admit(() -> guard.apply(() -> proposeUnlessLagging(command)), deadlineNanos, timer);
+        return admit(() -> guard.apply(() -> proposeUnlessLagging(command)), true, deadlineNanos, timer);
     }
 
     private CompletableFuture<R> proposeUnlessLagging(byte[] command) {
@@ -75,7 +88,7 @@ public final class ClusterRequests<R> {
 
     /** Returns a future that completes when this node's store is recent enough for a linearizable read. */
     public CompletableFuture<Long> readBarrier(long deadlineNanos, ScheduledExecutorService timer) {
-        return admit(node::readBarrier, deadlineNanos, timer);
+        return admit(node::readBarrier, false, deadlineNanos, timer);
     }
 
     /** Returns the number of requests in progress. */
@@ -83,14 +96,50 @@ public final class ClusterRequests<R> {
         return pending.get();
     }
 
+    /** Returns the number of commands in progress, without the urgent ones. */
+    public long pendingProposals() {
+        return Math.max(0, pendingProposals.sum());
+    }
+
+    /** Returns the number of commands that have failed for lack of a leader or of a majority. */
+    public long failedProposals() {
+        return failedProposals.sum();
+    }
+
+    /** Returns the number of read barriers that have failed for lack of a leader or of a majority. */
+    public long failedReads() {
+        return failedReads.sum();
+    }
+
     private <T> CompletableFuture<T> admit(
-            Supplier<CompletableFuture<T>> action, long deadlineNanos, ScheduledExecutorService timer) {
+            Supplier<CompletableFuture<T>> action, boolean proposal, long deadlineNanos, ScheduledExecutorService timer) {
         if (pending.incrementAndGet() > maxPending) {
             pending.decrementAndGet();
             return CompletableFuture.failedFuture(new ServerException(Limit.PENDING_REQUESTS));
         }
+        pendingProposals.add(proposal ? 1 : 0);
         return new RetryingRequest<>(action, watch, timer, deadlineNanos)
                 .start(deadlines)
-                .whenComplete((value, failure) -> pending.decrementAndGet());
+                .whenComplete(proposal ? proposalEnded : readEnded);
+    }
+
+    private void proposalEnded(@Nullable Object result, @Nullable Throwable failure) {
+        pending.decrementAndGet();
+        pendingProposals.decrement();
+        if (isOutage(failure)) {
+            failedProposals.increment();
+        }
+    }
+
+    private void readEnded(@Nullable Object result, @Nullable Throwable failure) {
+        pending.decrementAndGet();
+        if (isOutage(failure)) {
+            failedReads.increment();
+        }
+    }
+
+    /** As in etcd, a rejection because of a limit or quota is not a failure of the consensus. */
+    private static boolean isOutage(@Nullable Throwable failure) {
+        return failure instanceof ServerException known && OUTAGES.contains(known.error());
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.ClientBudget.Use;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -14,8 +15,9 @@ import java.util.function.Consumer;
  * @param credentials gets the method of the current call, and throws an exception unless the call is from a user
  * @param busy returns whether so many requests are in progress that connections with many calls must wait
  * @param errors returns the status for an exception
+ * @param counts receives the measurements of the calls
  */
-public record CallRules(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors) {
+public record CallRules(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors, CallCounts counts) {
     /** A larger request is unpacked and parsed only for a client with valid credentials. */
     static final int ANONYMOUS_BYTES = 64 << 10;
 
@@ -23,6 +25,10 @@ public record CallRules(int maxMessageBytes, Consumer<String> credentials, Boole
 
     /** A stream that ends as soon as its range is sent, and so has the limits of a single response. */
     private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
+    /** Creates rules with new counters, which know no users. */
+    public CallRules(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors) {
+        this(maxMessageBytes, credentials, busy, errors, new CallCounts(() -> ""));
+    }
 
     /** Returns the status with which a call ends that failed with an exception. */
     @FunctionalInterface

@@ -3,7 +3,6 @@ package io.jangada.server.net;
 import io.grpc.Drainable;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
-abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Listener, IncomingCall {
+abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.Listener {
     /** Larger responses are encoded in the heap, where they are freed as soon as possible. */
     private static final int MAX_POOLED_BYTES = 1 << 20;
 
@@ -51,6 +50,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     private @Nullable ChannelFuture end;
 
     GrpcCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules limits) {
+        super(definition.getMethodDescriptor(), limits.counts());
         this.exchange = exchange;
         this.definition = definition;
         this.limits = limits;
@@ -111,6 +111,16 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         return reader;
     }
 
+    /** Returns the next request as {@link MessageReader#next} does, and counts it. */
+    final @Nullable Q nextRequest(Runnable retry) {
+        long size = reader.nextBytes();
+        Q message = reader.next(retry);
+        if (message != null) {
+            countRequest((int) size - MessageReader.PREFIX_BYTES);
+        }
+        return message;
+    }
+
     /** Frees the memory of the request. */
     void release() {
         reader.close();
@@ -138,6 +148,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     public final void sendMessage(A message) {
         try (InputStream content = getMethodDescriptor().streamResponse(message)) {
             int length = content.available();
+            counts().sent(length);
             int size = Math.addExact(length, MessageReader.PREFIX_BYTES);
             if (size <= Http2Exchange.SMALL_BYTES
                     && getMethodDescriptor().getType().serverSendsOneMessage()) {
@@ -162,6 +173,9 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
             batch = new MessageBatch(exchange);
         }
         batch.add(parts);
+        for (byte[] part : parts) {
+            counts().sent(part.length);
+        }
     }
 
     private void writeBatch() {
@@ -199,6 +213,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
 
     @Override
     public final void sendPart(byte[] part) {
+        counts().sent(part.length);
         exchange.write(Unpooled.wrappedBuffer(part));
     }
 
@@ -230,6 +245,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
         if (end != null) {
             return;
         }
+        countEnd(status.getCode());
         release();
         writeBatch();
         end = smallMessage != null && status.isOk()
@@ -300,6 +316,7 @@ abstract class GrpcCall<Q, A> extends ServerCall<Q, A> implements Exchange.Liste
     @Override
     public final void canceled() {
         cancelled = true;
+        countEnd(Status.Code.CANCELLED);
         release();
         if (service != null) {
             run(service::onCancel);

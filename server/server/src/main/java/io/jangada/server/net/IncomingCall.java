@@ -1,6 +1,7 @@
 package io.jangada.server.net;
 
 import io.grpc.Status;
+import io.jangada.server.measure.CallCounts;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.AsciiString;
@@ -36,6 +37,15 @@ public interface IncomingCall {
 
     /** Returns the memory of this call. Thread-safe. */
     Charge charge();
+
+    /** Returns the measurements of all calls of this port. */
+    CallCounts counts();
+
+    /** Returns the {@link System#nanoTime} at which the headers of this call arrived. */
+    long arrivalNanos();
+
+    /** Returns the size of the latest request message. */
+    int requestBytes();
 
     default EventLoop eventLoop() {
         return channel().eventLoop();

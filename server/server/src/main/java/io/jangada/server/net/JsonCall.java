@@ -1,11 +1,12 @@
 package io.jangada.server.net;
 
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.jangada.server.measure.CallCounts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
-final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
+final class JsonCall<Q, A> extends CountedCall<Q, A> {
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
@@ -42,7 +43,8 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
     private boolean cancelled;
     private @Nullable ChannelFuture end;
 
-    JsonCall(MethodDescriptor<Q, A> method, Exchange exchange) {
+    JsonCall(MethodDescriptor<Q, A> method, Exchange exchange, CallCounts counts) {
+        super(method, counts);
         this.method = method;
         this.exchange = exchange;
         this.streams = !method.getType().serverSendsOneMessage();
@@ -52,7 +54,10 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
     void begin(Listener<Q> service, List<Q> requests) {
         listener = service;
         listener.onReady();
-        requests.forEach(listener::onMessage);
+        for (Q request : requests) {
+            countRequest(((MessageLite) request).getSerializedSize());
+            listener.onMessage(request);
+        }
         listener.onHalfClose();
     }
 
@@ -73,6 +78,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
         } catch (IOException e) {
             throw new IllegalStateException("the response has no JSON form", e);
         }
+        counts().sent(((MessageLite) message).getSerializedSize());
         write(200, json);
     }
 
@@ -94,6 +100,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
         if (end != null) {
             return;
         }
+        countEnd(status.getCode());
         if (!status.isOk()) {
             int http = JsonErrors.httpStatus(status.getCode()).code();
             String text = streams ? JsonErrors.line(status) + "\n" : JsonErrors.body(status);
@@ -128,6 +135,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A> implements IncomingCall {
 
     void canceled() {
         cancelled = true;
+        countEnd(Status.Code.CANCELLED);
         run(listener::onCancel);
     }
 

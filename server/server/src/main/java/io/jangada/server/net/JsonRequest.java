@@ -42,7 +42,7 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
         this.limits = limits;
         this.exchange = exchange;
         this.charge = exchange.charge();
-        this.call = new JsonCall<>(method, exchange);
+        this.call = new JsonCall<>(method, exchange, limits.counts());
     }
 
     @Override

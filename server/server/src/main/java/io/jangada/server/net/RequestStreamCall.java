@@ -54,7 +54,7 @@ final class RequestStreamCall<Q, A> extends GrpcCall<Q, A> {
         passing = true;
         try {
             while (reader.hasNext() && wanted > 0) {
-                Q message = reader.next(this::passKept);
+                Q message = nextRequest(this::passKept);
                 if (message == null) {
                     break;
                 }

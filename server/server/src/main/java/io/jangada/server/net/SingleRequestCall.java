@@ -68,7 +68,7 @@ final class SingleRequestCall<Q, A> extends GrpcCall<Q, A> {
     /** Executes a call whose turn has come, as soon as there is memory for it. */
     private void execute() {
         pass(() -> {
-            Q message = isClosed() ? null : reader().next(execute);
+            Q message = isClosed() ? null : nextRequest(execute);
             if (message != null) {
                 reader().close();
                 Listener<Q> service = start();

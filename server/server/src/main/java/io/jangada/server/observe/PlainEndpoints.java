@@ -22,36 +22,21 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class PlainEndpoints {
+    private static final String METRICS = "/metrics";
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /** The memory with which a response begins. It is charged in full while it is sent. */
     private static final long RESPONSE_BYTES = 10 << 10;
 
+    private static final long METRICS_BYTES = 128 << 10;
+
     private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
 
-    private final Backend backend;
-    private final MetricSources sources;
-
-    /** Created for the first request, because many servers never get one. */
-    private @Nullable ServerMetrics metrics;
-
-    public PlainEndpoints(Backend backend, MetricSources sources) {
-        this.backend = backend;
-        this.sources = sources;
+    public PlainEndpoints(Backend backend, ServerActivity activity) {
         endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
-        endpoints.put(
-                "/metrics",
-                exchange -> CompletableFuture.completedFuture(
-                        new Response(200, METRICS_TYPE, metrics().text(), Map.of())));
+        endpoints.put(METRICS, exchange -> activity.metrics().thenApply(text -> new Response(200, METRICS_TYPE, text, Map.of())));
         endpoints.put("/health", new HealthEndpoint(backend)::check);
         new HealthProbes(backend).addTo(endpoints);
-    }
-
-    private synchronized ServerMetrics metrics() {
-        if (metrics == null) {
-            metrics = new ServerMetrics(backend, sources);
-        }
-        return metrics;
     }
 
     private static String version() {
@@ -68,8 +53,9 @@ public final class PlainEndpoints {
             return null;
         }
         if (exchange.method().equals("GET") || exchange.method().equals("HEAD")) {
+            long bytes = exchange.path().equals(METRICS) ? METRICS_BYTES : RESPONSE_BYTES;
             // A connection gets one response also while memory is short, but not many unread ones.
-            exchange.charge().withWork(RESPONSE_BYTES, () -> exchange.respond(endpoint.apply(exchange)));
+            exchange.charge().withWork(bytes, () -> exchange.respond(endpoint.apply(exchange)));
         } else {
             exchange.respond(Response.methodNotAllowed("GET"));
         }

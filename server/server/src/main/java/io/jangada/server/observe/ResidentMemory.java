@@ -13,10 +13,6 @@ final class ResidentMemory {
 
     private ResidentMemory() {}
 
-    static boolean isKnown() {
-        return !Double.isNaN(bytes());
-    }
-
     /** Returns the memory in bytes, or NaN if the system does not report it. */
     static double bytes() {
         if (!Files.isReadable(STATUS)) {

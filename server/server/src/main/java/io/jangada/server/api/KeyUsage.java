@@ -1,0 +1,90 @@
+package io.jangada.server.api;
+
+import io.jangada.kv.StoreUsage;
+import io.jangada.kv.UsageQuery;
+import io.jangada.kv.model.KvException;
+import io.jangada.kv.model.RangeRequest;
+import io.jangada.server.auth.Caller;
+import io.jangada.server.cluster.RegularCheck;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** Measures the keys of this member by prefix. It needs no leader. Thread-safe. */
+public final class KeyUsage {
+    private static final Duration SAMPLE_PAUSE = Duration.ofSeconds(2);
+    /** The samples of a minute. */
+    private static final int MAX_SAMPLES = 31;
+
+    private final Backend backend;
+    private final Deque<Sample> samples = new ArrayDeque<>();
+
+    /** The revision at a {@link System#nanoTime}. The store itself has no times. */
+    private record Sample(long revision, long nanos) {}
+
+    /**
+     * The usage of the keys.
+     *
+     * @param window the time in which the writes were counted: a minute, or less after a start or a compaction
+     */
+    public record Result(StoreUsage usage, Duration window) {}
+
+    public KeyUsage(Backend backend) {
+        this.backend = backend;
+        sample();
+    }
+
+    /** Records the revisions of the last minute on the timer's thread. */
+    public void begin(ScheduledExecutorService timer) {
+        RegularCheck.begin(timer, SAMPLE_PAUSE, "record the revision", this::sample);
+    }
+
+    private synchronized void sample() {
+        samples.addLast(new Sample(backend.store().revision(), System.nanoTime()));
+        if (samples.size() > MAX_SAMPLES) {
+            samples.removeFirst();
+        }
+    }
+
+    /** Returns the oldest sample whose later events are all in the store. */
+    private synchronized Sample oldestSample() {
+        long compactRevision = backend.store().compactRevision();
+        return samples.stream()
+                .filter(sample -> sample.revision() >= compactRevision)
+                .findFirst()
+                .orElseGet(() -> new Sample(backend.store().revision(), System.nanoTime()));
+    }
+
+    /**
+     * Measures on another thread. The future fails unless the caller may read all keys with the prefix.
+     *
+     * @param deadlineNanos a {@link System#nanoTime}; shortly before it, the scan stops with an incomplete result
+     */
+    public CompletableFuture<Result> measure(Caller caller, UsageQuery query, long deadlineNanos) {
+        long stopNanos = deadlineNanos - (deadlineNanos - System.nanoTime()) / 5;
+        RangeRequest range = query.range();
+        try {
+            backend.access().require(caller, range);
+            if (backend.alarms().isCorrupt()) {
+                throw new ServerException(ServerError.CORRUPT);
+            }
+            return CompletableFuture.supplyAsync(
+                    () -> backend.access().read(caller, range, () -> scan(query, stopNanos)),
+                    backend.readPool().large());
+        } catch (KvException | ServerException | RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private Result scan(UsageQuery query, long stopNanos) {
+        Sample oldest = oldestSample();
+        Duration window = Duration.ofNanos(System.nanoTime() - oldest.nanos());
+        return new Result(
+                backend.store().usage(query, oldest.revision(), () -> System.nanoTime() - stopNanos < 0), window);
+    }
+}

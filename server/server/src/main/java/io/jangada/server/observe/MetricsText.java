@@ -1,0 +1,79 @@
+package io.jangada.server.observe;
+
+import io.jangada.server.measure.DurationCounts;
+import java.math.BigDecimal;
+
+/**
+ * Writes metrics in Prometheus' text format, version 0.0.4. Micrometer cannot write etcd's metrics: it removes the
+ * suffix {@code _total} from gauges. Write all samples of a metric in a row. Labels and help are not escaped, so never
+ * pass text of users.
+ */
+final class MetricsText {
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private final StringBuilder text = new StringBuilder();
+    private String current = "";
+
+    /** Returns the text of a label. Join several with commas. */
+    static String label(String name, Object value) {
+        return name + "=\"" + value + '"';
+    }
+
+    void gauge(String name, String help, Number value) {
+        gauge(name, "", help, value);
+    }
+
+    void gauge(String name, String labels, String help, Number value) {
+        // Prometheus reserves this suffix for counters, but accepts it for metrics without a type.
+        begin(name, name.endsWith("_total") ? "untyped" : "gauge", help);
+        sample(name, labels, value.doubleValue());
+    }
+
+    void flag(String name, String labels, String help, boolean value) {
+        gauge(name, labels, help, value ? 1 : 0);
+    }
+
+    void counter(String name, String help, Number value) {
+        counter(name, "", help, value);
+    }
+
+    void counter(String name, String labels, String help, Number value) {
+        begin(name, "counter", help);
+        sample(name, labels, value.doubleValue());
+    }
+
+    void histogram(String name, String labels, String help, DurationCounts counts) {
+        begin(name, "histogram", help);
+        String others = labels.isEmpty() ? "" : labels + ",";
+        long count = 0;
+        for (int bucket = 0; bucket < counts.buckets().size(); bucket++) {
+            count += counts.buckets().get(bucket);
+            String limit = bucket == counts.limitsNanos().size()
+                    ? "+Inf"
+                    : BigDecimal.valueOf(counts.limitsNanos().get(bucket), 9).stripTrailingZeros().toPlainString();
+            sample(name + "_bucket", others + label("le", limit), (double) count);
+        }
+        sample(name + "_sum", labels, counts.sumNanos() / NANOS_PER_SECOND);
+        sample(name + "_count", labels, (double) count);
+    }
+
+    private void begin(String name, String type, String help) {
+        if (!name.equals(current)) {
+            current = name;
+            text.append("# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n");
+        }
+    }
+
+    private void sample(String name, String labels, double value) {
+        text.append(name);
+        if (!labels.isEmpty()) {
+            text.append('{').append(labels).append('}');
+        }
+        text.append(' ').append(value == Double.POSITIVE_INFINITY ? "+Inf" : Double.toString(value)).append('\n');
+    }
+
+    @Override
+    public String toString() {
+        return text.toString();
+    }
+}

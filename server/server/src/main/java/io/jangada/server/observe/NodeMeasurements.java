@@ -1,0 +1,68 @@
+package io.jangada.server.observe;
+
+import io.jangada.api.MetricsListener;
+import io.jangada.core.model.NodeId;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.measure.DurationHistogram;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The measurements of the node that etcd's metrics and the console need. Thread-safe. */
+final class NodeMeasurements implements MetricsListener {
+    final DurationHistogram syncs = DurationHistogram.forDisks();
+    final DurationHistogram applies = DurationHistogram.forDisks();
+    final LongAdder logBytes = new LongAdder();
+
+    private final ClusterView clusterView;
+    private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+
+    /** The latest totals of another member. */
+    record Peer(
+            boolean connected,
+            long sentBytes,
+            long receivedBytes,
+            long droppedMessages,
+            DurationHistogram roundTrips) {}
+
+    NodeMeasurements(ClusterView clusterView) {
+        this.clusterView = clusterView;
+    }
+
+    @Override
+    public void entriesWritten(int entries, long bytes, long writeNanos, long syncNanos) {
+        // If the log bypasses the file cache, the write waits for the disk too. In etcd, only the sync does.
+        syncs.record(writeNanos + syncNanos);
+        logBytes.add(bytes);
+    }
+
+    @Override
+    public void entriesApplied(long entries, long nanos) {
+        applies.record(nanos);
+    }
+
+    @Override
+    public void trafficMeasured(long sentBytes, long receivedBytes, long droppedMessages, long decodingNanos) {
+        peers.keySet().removeIf(id -> !clusterView.currentMembership().isMember(id));
+    }
+
+    @Override
+    public void peerMeasured(
+            long peer, boolean connected, long sentBytes, long receivedBytes, long dropped, long roundTripNanos) {
+        NodeId id = NodeId.of(peer);
+        if (clusterView.currentMembership().isMember(id)) {
+            Peer before = peers.get(id);
+            DurationHistogram roundTrips = before == null ? DurationHistogram.forRoundTrips() : before.roundTrips();
+            if (roundTripNanos >= 0) {
+                roundTrips.record(roundTripNanos);
+            }
+            peers.put(id, new Peer(connected, sentBytes, receivedBytes, dropped, roundTrips));
+        }
+    }
+
+    /** Returns the other members, in the order of their IDs. */
+    Map<NodeId, Peer> peers() {
+        return new TreeMap<>(peers);
+    }
+}
