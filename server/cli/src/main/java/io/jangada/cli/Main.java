@@ -18,7 +18,7 @@ public final class Main {
     private static final String SERVER = "server";
 
     /** Commands with keys and values as arguments. There, {@code @home} is text and not a file with arguments. */
-    private static final Set<String> KEY_COMMANDS = Set.of("put", "get", "del", "watch", "lock", "elect");
+    private static final Set<String> KEY_COMMANDS = Set.of("put", "get", "del", "watch", "lock", "elect", "usage");
 
     private Main() {}
 
@@ -63,6 +63,7 @@ public final class Main {
         line.addSubcommand("lock", new LockCommand());
         line.addSubcommand("elect", new ElectCommand());
         line.addSubcommand("status", new StatusCommand());
+        line.addSubcommand("usage", new UsageCommand());
         line.addSubcommand("alarm", AlarmCommand.commandLine());
         line.addSubcommand("member", MemberCommand.commandLine());
         line.addSubcommand("transfer", new TransferCommand());

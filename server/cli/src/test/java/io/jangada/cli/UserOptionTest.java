@@ -70,6 +70,11 @@ class UserOptionTest {
             assertThat(terminal.err.toString()).contains("user name is empty");
             assertThat(terminal.run("get", all, "--user=alice:wrong", "a0")).isEqualTo(ExitCode.FAILED);
             assertThat(terminal.err.toString()).contains("invalid user ID or password");
+            terminal.succeeds("usage", all, alice, "a", "--limit=2");
+            assertThat(terminal.out.toString())
+                    .containsPattern("3 +9 B +0 +0 B +\\S+ +\\(total, with 1 more groups\\)");
+            assertThat(terminal.run("usage", all, alice)).isEqualTo(ExitCode.FAILED);
+            assertThat(terminal.run("usage", all, alice, "--depth=0")).isEqualTo(ExitCode.USAGE);
             String backup = folder.resolve("backup").toString();
             assertThat(terminal.run("snapshot", "save", all, alice, backup)).isEqualTo(ExitCode.FAILED);
             terminal.succeeds("snapshot", "save", all, root, backup);

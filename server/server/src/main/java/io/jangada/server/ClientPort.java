@@ -66,7 +66,8 @@ public final class ClientPort implements AutoCloseable {
         KeyUsage usage = new KeyUsage(backend);
         GrpcServices services = new GrpcServices(new ApiServices(backend, streams, usage), ApiServices.limits(backend));
         ClientTls tls = tlsFor(urls, tlsSettings);
-        ServerActivity activity = ServerActivity.begin(backend, services.limits().counts(), usage, expiries(tls, peerTls));
+        ServerActivity activity =
+                ServerActivity.begin(backend, services.limits().counts(), usage, expiries(tls, peerTls));
         ClientRoutes routes = new ClientRoutes(backend, services, activity);
         ClientPort port = listen(urls, tls, routes, backend.budget(), new Calls(services, streams, activity));
         usage.begin(port.timer());

@@ -10,6 +10,8 @@ import io.jangada.etcd.admin.StateRequest;
 import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.admin.TransferRequest;
 import io.jangada.etcd.admin.TransferResponse;
+import io.jangada.etcd.admin.UsageRequest;
+import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.net.ServerError;
@@ -39,6 +41,11 @@ public final class AdminClient {
     /** Returns the state of the first member that answers. */
     public StateResponse state() {
         return call(stub -> stub.state(StateRequest.getDefaultInstance()), "");
+    }
+
+    /** Returns the usage of the keys on the first member that answers. */
+    public UsageResponse usage(UsageRequest request) {
+        return call(stub -> stub.usage(request), "");
     }
 
     /** Returns the member with this name. If there is none, returns the member with this hexadecimal ID. */

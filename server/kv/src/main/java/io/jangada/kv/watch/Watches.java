@@ -156,7 +156,9 @@ public final class Watches {
 
     /** Returns the number of open watches. */
     public synchronized long count() {
-        return subscribers.values().stream().mapToLong(all -> all.watches().size()).sum();
+        return subscribers.values().stream()
+                .mapToLong(all -> all.watches().size())
+                .sum();
     }
 
     /** Returns the number of events that all watches have delivered. */

@@ -29,8 +29,8 @@ import io.jangada.server.api.StreamedRange.Framing;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.config.ServerLimits;
-import io.jangada.server.net.ExplainedException;
 import io.jangada.server.measure.CallStage;
+import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +126,7 @@ final class KvService extends KVGrpc.KVImplBase {
         UnaryCall<RangeStreamResponse> call = UnaryCall.begin("range stream", observer, limits);
         call.step(() -> {
             io.jangada.kv.model.RangeRequest range = RequestDecoder.range(request);
+            call.concerns(range);
             RequestRules.check(range);
             if (!range.isInKeyOrder()) {
                 throw notInStreams("custom sort orders");

@@ -26,7 +26,9 @@ final class UsageMessages {
             }
             return new UsageQuery(
                     ByteStrings.of(request.getPrefix()),
-                    request.getSeparator().isEmpty() ? (byte) '/' : request.getSeparator().byteAt(0),
+                    request.getSeparator().isEmpty()
+                            ? (byte) '/'
+                            : request.getSeparator().byteAt(0),
                     request.getDepth() == 0 ? 1 : request.getDepth(),
                     request.getLimit() == 0 ? DEFAULT_LIMIT : request.getLimit(),
                     UsageQuery.Order.valueOf(request.getOrder().name()));

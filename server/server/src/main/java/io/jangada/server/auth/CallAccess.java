@@ -18,8 +18,11 @@ public final class CallAccess {
     private static final Set<String> FOR_EVERYONE =
             Set.of("etcdserverpb.Cluster/MemberList", "etcdserverpb.Maintenance/Status", "jangada.admin.Admin/State");
 
-    private static final Set<String> CHECKED_BY_METHOD =
-            Set.of("etcdserverpb.Maintenance/Alarm", "etcdserverpb.Lease/LeaseGrant", "etcdserverpb.Lease/LeaseRevoke", "jangada.admin.Admin/Usage");
+    private static final Set<String> CHECKED_BY_METHOD = Set.of(
+            "etcdserverpb.Maintenance/Alarm",
+            "etcdserverpb.Lease/LeaseGrant",
+            "etcdserverpb.Lease/LeaseRevoke",
+            "jangada.admin.Admin/Usage");
 
     private static final Set<String> FOR_ALL_USERS = Set.of(
             "etcdserverpb.Lease/LeaseKeepAlive",

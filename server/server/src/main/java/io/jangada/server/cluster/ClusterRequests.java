@@ -112,7 +112,10 @@ public final class ClusterRequests<R> {
     }
 
     private <T> CompletableFuture<T> admit(
-            Supplier<CompletableFuture<T>> action, boolean proposal, long deadlineNanos, ScheduledExecutorService timer) {
+            Supplier<CompletableFuture<T>> action,
+            boolean proposal,
+            long deadlineNanos,
+            ScheduledExecutorService timer) {
         if (pending.incrementAndGet() > maxPending) {
             pending.decrementAndGet();
             return CompletableFuture.failedFuture(new ServerException(Limit.PENDING_REQUESTS));

@@ -11,7 +11,8 @@ public final class DurationHistogram {
     private final LongAdder sumNanos = new LongAdder();
 
     private DurationHistogram(long... limitsMicros) {
-        this.limitsNanos = Arrays.stream(limitsMicros).map(micros -> micros * 1_000).toArray();
+        this.limitsNanos =
+                Arrays.stream(limitsMicros).map(micros -> micros * 1_000).toArray();
         this.buckets = new LongAdder[limitsNanos.length + 1];
         Arrays.setAll(buckets, bucket -> new LongAdder());
     }
@@ -19,8 +20,20 @@ public final class DurationHistogram {
     /** Creates a histogram with etcd's buckets for calls, 5 ms to 10 s, and three shorter ones. */
     public static DurationHistogram forCalls() {
         return new DurationHistogram(
-                500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000,
-                5_000_000, 10_000_000);
+                500,
+                1_000,
+                2_500,
+                5_000,
+                10_000,
+                25_000,
+                50_000,
+                100_000,
+                250_000,
+                500_000,
+                1_000_000,
+                2_500_000,
+                5_000_000,
+                10_000_000);
     }
 
     /** Creates a histogram with etcd's buckets for disks, 1 ms to 8 s, and three shorter ones. */
@@ -34,7 +47,8 @@ public final class DurationHistogram {
     }
 
     private static DurationHistogram doubling(long firstMicros, int count) {
-        return new DurationHistogram(LongStream.range(0, count).map(bucket -> firstMicros << bucket).toArray());
+        return new DurationHistogram(
+                LongStream.range(0, count).map(bucket -> firstMicros << bucket).toArray());
     }
 
     public void record(long nanos) {

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * @param errors returns the status for an exception
  * @param counts receives the measurements of the calls
  */
-public record CallRules(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors, CallCounts counts) {
+public record CallRules(
+        int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors, CallCounts counts) {
     /** A larger request is unpacked and parsed only for a client with valid credentials. */
     static final int ANONYMOUS_BYTES = 64 << 10;
 
@@ -25,6 +26,7 @@ public record CallRules(int maxMessageBytes, Consumer<String> credentials, Boole
 
     /** A stream that ends as soon as its range is sent, and so has the limits of a single response. */
     private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
+
     /** Creates rules with new counters, which know no users. */
     public CallRules(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors) {
         this(maxMessageBytes, credentials, busy, errors, new CallCounts(() -> ""));

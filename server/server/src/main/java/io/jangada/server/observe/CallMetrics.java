@@ -18,7 +18,23 @@ import java.util.stream.Stream;
 record CallMetrics(CallCounts calls, MetricsText text) {
     /** The names that gRPC for Go gives the status codes, in the order of their values. */
     private static final List<String> CODES = List.of(
-            "OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound", "AlreadyExists", "PermissionDenied", "ResourceExhausted", "FailedPrecondition", "Aborted", "OutOfRange", "Unimplemented", "Internal", "Unavailable", "DataLoss", "Unauthenticated");
+            "OK",
+            "Canceled",
+            "Unknown",
+            "InvalidArgument",
+            "DeadlineExceeded",
+            "NotFound",
+            "AlreadyExists",
+            "PermissionDenied",
+            "ResourceExhausted",
+            "FailedPrecondition",
+            "Aborted",
+            "OutOfRange",
+            "Unimplemented",
+            "Internal",
+            "Unavailable",
+            "DataLoss",
+            "Unauthenticated");
 
     void write() {
         // A rate misses the first increment of a series, so the common methods have theirs before the first call.
@@ -27,19 +43,31 @@ record CallMetrics(CallCounts calls, MetricsText text) {
                 .forEach(calls::of);
         Map<String, MethodCounts> methods = new TreeMap<>();
         calls.methods().forEach((method, counts) -> methods.put(labelsOf(method), counts));
-        methods.forEach((labels, counts) -> text.counter("grpc_server_started_total", labels, "Calls that have begun", counts.started()));
+        methods.forEach((labels, counts) ->
+                text.counter("grpc_server_started_total", labels, "Calls that have begun", counts.started()));
         methods.forEach(this::writeEnded);
-        methods.forEach((labels, counts) -> text.histogram("grpc_server_handling_seconds", labels, "Duration of calls", counts.durations()));
+        methods.forEach((labels, counts) ->
+                text.histogram("grpc_server_handling_seconds", labels, "Duration of calls", counts.durations()));
         text.counter("etcd_network_client_grpc_received_bytes_total", "Bytes of requests", calls.receivedBytes());
         text.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes of responses", calls.sentBytes());
-        text.counter("etcd_mvcc_range_total", "Calls of Range", calls.of(KVGrpc.getRangeMethod()).started());
-        text.gauge("etcd_debugging_mvcc_watch_stream_total", "Open calls of Watch", calls.of(WatchGrpc.getWatchMethod()).open());
+        text.counter(
+                "etcd_mvcc_range_total",
+                "Calls of Range",
+                calls.of(KVGrpc.getRangeMethod()).started());
+        text.gauge(
+                "etcd_debugging_mvcc_watch_stream_total",
+                "Open calls of Watch",
+                calls.of(WatchGrpc.getWatchMethod()).open());
         text.counter("jangada_slow_requests_total", "Calls that took longer than --slow-request", calls.slowCount());
     }
 
     private void writeEnded(String labels, MethodCounts counts) {
         for (Status.Code code : Status.Code.values()) {
-            text.counter("grpc_server_handled_total", label("grpc_code", CODES.get(code.value())) + "," + labels, "Calls that have ended", counts.ended(code));
+            text.counter(
+                    "grpc_server_handled_total",
+                    label("grpc_code", CODES.get(code.value())) + "," + labels,
+                    "Calls that have ended",
+                    counts.ended(code));
         }
     }
 
@@ -51,6 +79,10 @@ record CallMetrics(CallCounts calls, MetricsText text) {
                     case SERVER_STREAMING -> "server_stream";
                     case BIDI_STREAMING, UNKNOWN -> "bidi_stream";
                 };
-        return String.join(",", label("grpc_method", String.valueOf(method.getBareMethodName())), label("grpc_service", String.valueOf(method.getServiceName())), label("grpc_type", type));
+        return String.join(
+                ",",
+                label("grpc_method", String.valueOf(method.getBareMethodName())),
+                label("grpc_service", String.valueOf(method.getServiceName())),
+                label("grpc_type", type));
     }
 }

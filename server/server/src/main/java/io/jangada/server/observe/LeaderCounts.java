@@ -43,7 +43,9 @@ final class LeaderCounts {
         seen = now;
     }
 
-    /** Returns the number of new leaders, including the first. One that is lost and returns counts again, as in etcd. */
+    /**
+     * Returns the number of new leaders, including the first. One that is lost and returns counts again, as in etcd.
+     */
     synchronized long changes() {
         return changes;
     }

@@ -5,6 +5,8 @@ import io.jangada.micrometer.JangadaMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 /** The meters of the Raft library and of the JVM, which Micrometer keeps. They count from their creation on. */
 final class LibraryMeters implements AutoCloseable {

@@ -50,7 +50,9 @@ final class MetricsText {
             count += counts.buckets().get(bucket);
             String limit = bucket == counts.limitsNanos().size()
                     ? "+Inf"
-                    : BigDecimal.valueOf(counts.limitsNanos().get(bucket), 9).stripTrailingZeros().toPlainString();
+                    : BigDecimal.valueOf(counts.limitsNanos().get(bucket), 9)
+                            .stripTrailingZeros()
+                            .toPlainString();
             sample(name + "_bucket", others + label("le", limit), (double) count);
         }
         sample(name + "_sum", labels, counts.sumNanos() / NANOS_PER_SECOND);
@@ -69,7 +71,9 @@ final class MetricsText {
         if (!labels.isEmpty()) {
             text.append('{').append(labels).append('}');
         }
-        text.append(' ').append(value == Double.POSITIVE_INFINITY ? "+Inf" : Double.toString(value)).append('\n');
+        text.append(' ')
+                .append(value == Double.POSITIVE_INFINITY ? "+Inf" : Double.toString(value))
+                .append('\n');
     }
 
     @Override

@@ -34,7 +34,8 @@ public final class PlainEndpoints {
 
     public PlainEndpoints(Backend backend, ServerActivity activity) {
         endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
-        endpoints.put(METRICS, exchange -> activity.metrics().thenApply(text -> new Response(200, METRICS_TYPE, text, Map.of())));
+        endpoints.put(METRICS, exchange -> activity.metrics()
+                .thenApply(text -> new Response(200, METRICS_TYPE, text, Map.of())));
         endpoints.put("/health", new HealthEndpoint(backend)::check);
         new HealthProbes(backend).addTo(endpoints);
     }

@@ -77,7 +77,8 @@ public final class ServerActivity implements AutoCloseable {
         DurationCounts reads = DurationHistogram.forCalls().counts();
         DurationCounts writes = reads;
         long failed = 0;
-        for (Map.Entry<MethodDescriptor<?, ?>, MethodCounts> method : calls.methods().entrySet()) {
+        for (Map.Entry<MethodDescriptor<?, ?>, MethodCounts> method :
+                calls.methods().entrySet()) {
             MethodCounts counts = method.getValue();
             switch (method.getKey().getFullMethodName()) {
                 case "etcdserverpb.KV/Range" -> reads = counts.durations();

@@ -27,12 +27,20 @@ record ServerMetrics(Backend backend, MetricsText text) {
     /** @param expiries when the certificate for each kind of connections expires */
     void write(Map<String, Supplier<Instant>> expiries) {
         NodeStatus status = backend.node().status();
-        text.flag("jangada_node_failed", "", "1 if this member has stopped because its disk failed or an invariant was violated", status.health() == NodeStatus.Health.FAILED);
+        text.flag(
+                "jangada_node_failed",
+                "",
+                "1 if this member has stopped because its disk failed or an invariant was violated",
+                status.health() == NodeStatus.Health.FAILED);
         writeLog(status);
         writeStore();
         writeDisk(status.disk());
         writeLimits(backend.budget());
-        expiries.forEach((connections, expiry) -> text.gauge("jangada_certificate_expiry_seconds", label("connections", connections), "When the certificate of this server, or one in its chain, expires, in seconds since 1970", expiry.get().getEpochSecond()));
+        expiries.forEach((connections, expiry) -> text.gauge(
+                "jangada_certificate_expiry_seconds",
+                label("connections", connections),
+                "When the certificate of this server, or one in its chain, expires, in seconds since 1970",
+                expiry.get().getEpochSecond()));
     }
 
     private void writeLog(NodeStatus status) {
@@ -46,26 +54,48 @@ record ServerMetrics(Backend backend, MetricsText text) {
     }
 
     private void writeStore() {
-        text.gauge("jangada_index_memory_bytes", "Heap that the index of keys uses", backend.store().indexBytes());
-        text.gauge("jangada_index_memory_limit_bytes", "Size of the index at which puts are rejected: the smallest limit of all members", new IndexQuota(backend).limitBytes());
-        text.gauge("jangada_leases", "The number of leases", backend.store().leases().count());
+        text.gauge(
+                "jangada_index_memory_bytes",
+                "Heap that the index of keys uses",
+                backend.store().indexBytes());
+        text.gauge(
+                "jangada_index_memory_limit_bytes",
+                "Size of the index at which puts are rejected: the smallest limit of all members",
+                new IndexQuota(backend).limitBytes());
+        text.gauge(
+                "jangada_leases",
+                "The number of leases",
+                backend.store().leases().count());
         List<Alarm> alarms = backend.alarms().all();
         for (Alarm.Type type : Alarm.Type.values()) {
-            text.flag("jangada_alarm", label("type", nameOf(type)), "1 if this member knows an alarm of this type for any member", alarms.stream().anyMatch(alarm -> alarm.type() == type));
+            text.flag(
+                    "jangada_alarm",
+                    label("type", nameOf(type)),
+                    "1 if this member knows an alarm of this type for any member",
+                    alarms.stream().anyMatch(alarm -> alarm.type() == type));
         }
     }
 
     private void writeDisk(DiskStatus disk) {
         StorageSpace space = disk.space();
-        text.gauge("jangada_disk_usable_bytes", "Free bytes on the disk of the log; +Inf if no limit is known", space.isUnlimited() ? Double.POSITIVE_INFINITY : (double) space.usableBytes());
-        text.gauge("jangada_disk_reserve_bytes", "With fewer usable bytes, commands are rejected", space.reserveBytes());
+        text.gauge(
+                "jangada_disk_usable_bytes",
+                "Free bytes on the disk of the log; +Inf if no limit is known",
+                space.isUnlimited() ? Double.POSITIVE_INFINITY : (double) space.usableBytes());
+        text.gauge(
+                "jangada_disk_reserve_bytes", "With fewer usable bytes, commands are rejected", space.reserveBytes());
         for (SpaceLevel level : SpaceLevel.values()) {
-            text.flag("jangada_disk_space_level", label("level", nameOf(level)),
+            text.flag(
+                    "jangada_disk_space_level",
+                    label("level", nameOf(level)),
                     "1 for the current level of free disk space, 0 for the others. Scarce: a leader rejects commands."
                             + " Exhausted: a follower also rejects entries",
                     space.level() == level);
         }
-        text.gauge("jangada_disk_stalled_seconds", "Time since the disk stopped responding; 0 if it responds", disk.stall().forNanos() / NANOS_PER_SECOND);
+        text.gauge(
+                "jangada_disk_stalled_seconds",
+                "Time since the disk stopped responding; 0 if it responds",
+                disk.stall().forNanos() / NANOS_PER_SECOND);
     }
 
     private void writeLimits(ClientBudget budget) {
@@ -81,11 +111,19 @@ record ServerMetrics(Backend backend, MetricsText text) {
                             .sum());
         }
         for (Limit limit : Limit.values()) {
-            text.counter("jangada_limit_refusals_total", label("limit", limit.label()), "Connections, calls and watches that a limit has refused or ended", budget.refusals(limit));
+            text.counter(
+                    "jangada_limit_refusals_total",
+                    label("limit", limit.label()),
+                    "Connections, calls and watches that a limit has refused or ended",
+                    budget.refusals(limit));
         }
         text.gauge("jangada_client_memory_limit_bytes", "The budget for all memory of clients", budget.limitBytes());
         for (ClientBudget.Use use : ClientBudget.Use.values()) {
-            text.gauge("jangada_client_memory_bytes", label("use", nameOf(use)), "Memory that is charged to clients", budget.usedBytes(use));
+            text.gauge(
+                    "jangada_client_memory_bytes",
+                    label("use", nameOf(use)),
+                    "Memory that is charged to clients",
+                    budget.usedBytes(use));
         }
     }
 

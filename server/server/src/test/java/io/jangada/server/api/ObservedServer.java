@@ -120,8 +120,11 @@ final class ObservedServer implements AutoCloseable {
             watch(method, request);
         } else {
             String first = first(send(method, request));
-            // The remaining time of a lease depends on the clock.
-            outcome.add(method.getName().equals("LeaseTimeToLive") ? first.replaceAll("\\bTTL: \\d+", "") : first);
+            // The remaining time of a lease and the window of a usage depend on the clock.
+            outcome.add(
+                    method.getName().equals("LeaseTimeToLive")
+                            ? first.replaceAll("\\bTTL: \\d+", "")
+                            : first.replaceAll("window_millis: \\d+", ""));
         }
         outcome.add("commands and read barriers: " + (port.node().calls() - calls));
         outcome.add(port.node().changes() + " " + port.node().status().raft().leader());

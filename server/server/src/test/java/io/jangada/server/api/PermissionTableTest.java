@@ -81,6 +81,7 @@ class PermissionTableTest {
                 "KV/Txn",
                 "{'compare':[{'key':'a/b','target':'VERSION'}],'success':[{'request_put':{'key':'a/b'}}],"
                         + "'failure':[{'request_range':{'key':'a/b'}}]}");
+        REQUESTS.put("Admin/Usage", "{'prefix':'a/'}");
         REQUESTS.put("Watch/Watch", "{'create_request':{'key':'a/b'}}");
         for (String method : List.of("Lease/LeaseRevoke", "Lease/LeaseKeepAlive", "Lease/LeaseTimeToLive")) {
             REQUESTS.put(method, "{'ID':7}");

@@ -1,6 +1,7 @@
 package io.jangada.server.cluster;
 
 import io.jangada.api.DiskStatus;
+import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
@@ -184,6 +185,10 @@ public final class FakeNode<R> implements RaftNode<R> {
         listeners.add(listener);
         listener.accept(status());
     }
+
+    /** This node has no log and no peers, so it reports nothing. */
+    @Override
+    public void addMetricsListener(MetricsListener listener) {}
 
     @Override
     public void close() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.jangada.api.DiskStatus;
 import io.jangada.api.StorageSpace;
+import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.NodeId;
@@ -39,9 +40,10 @@ class MetricsEndpointTest {
      */
     private static final Pattern HELP = Pattern.compile("# HELP ([a-z_]+) (.+)");
 
-    private static final Pattern TYPE = Pattern.compile("# TYPE ([a-z_]+) (counter|gauge)");
-    private static final Pattern SAMPLE =
-            Pattern.compile("(([a-z_]+)(\\{[a-z]+=\"[a-z_]+\"})?) (\\+Inf|NaN|-?[0-9.]+(?:E[0-9]+)?)");
+    private static final Pattern TYPE = Pattern.compile("# TYPE ([a-z_]+) (counter|gauge|untyped|histogram|summary)");
+    private static final Pattern SAMPLE = Pattern.compile("(([a-z_]+)(\\{.+})?) (\\+Inf|NaN|-?[0-9.]+(?:E-?[0-9]+)?)");
+
+    private static final String PUT = "grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"}";
 
     private final TestPort port = new TestPort();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -80,7 +82,10 @@ class MetricsEndpointTest {
         private void addSample(String line) {
             Matcher sample = SAMPLE.matcher(line);
             assertThat(sample.matches()).as(line).isTrue();
-            assertThat(types).as(line).containsKey(sample.group(2));
+            String name = sample.group(2);
+            assertThat(types.containsKey(name) || types.containsKey(name.replaceAll("_(bucket|count|sum)$", "")))
+                    .as(line)
+                    .isTrue();
             Double value = Double.valueOf(sample.group(4).replace("+Inf", "Infinity"));
             assertThat(samples.put(sample.group(1), value)).as(line).isNull();
         }
@@ -128,7 +133,11 @@ class MetricsEndpointTest {
         if (OS.LINUX.isCurrentOs()) {
             expected.put("process_resident_memory_bytes", "gauge");
         }
-        assertThat(new Page(answer.body()).types).isEqualTo(expected);
+        assertThat(new Page(answer.body()).types)
+                .containsAllEntriesOf(expected)
+                .containsEntry("etcd_debugging_mvcc_keys_total", "untyped")
+                .containsEntry("etcd_disk_wal_fsync_duration_seconds", "histogram")
+                .containsKeys("jangada_log_sync_seconds", "jvm_memory_used_bytes");
     }
 
     @Test
@@ -236,6 +245,44 @@ class MetricsEndpointTest {
                 .isEqualTo(2);
         assertThat(page.of("jangada_limit_refusals_total{limit=\"request_bytes\"}"))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void eachCallIsCountedOnceWithItsCode() throws Exception {
+        assertThat(page().of(handled("OK"))).isZero();
+        put("secret");
+        assertThatThrownBy(() -> put("")).hasMessageContaining("key is not provided");
+        port.node().failNext(new OutcomeUnknownException("the leader has changed"));
+        assertThatThrownBy(() -> put("b")).hasMessageContaining("UNAVAILABLE");
+        HttpRequest json = HttpRequest.newBuilder(URI.create("http://" + port.authority() + "/v3/kv/put"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+                .build();
+        assertThat(client.send(json, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+        Page page = page();
+        assertThat(page.of("grpc_server_started_total{" + PUT)).isEqualTo(4);
+        assertThat(page.of("grpc_server_handling_seconds_count{" + PUT)).isEqualTo(4);
+        assertThat(page.of(handled("OK"))).isEqualTo(2);
+        assertThat(page.of(handled("InvalidArgument"))).isEqualTo(1);
+        assertThat(page.of(handled("Unavailable"))).isEqualTo(1);
+        assertThat(page.of("etcd_server_proposals_failed_total")).isEqualTo(1);
+        assertThat(page.of("etcd_server_proposals_pending")).isZero();
+        assertThat(page.of("etcd_network_client_grpc_received_bytes_total")).isEqualTo(8 + 3 + 3);
+        assertThat(page.of("etcd_network_client_grpc_sent_bytes_total")).isPositive();
+        assertThat(page.of("etcd_debugging_mvcc_keys_total")).isEqualTo(2);
+        assertThat(get("GET").body()).doesNotContain("secret");
+    }
+
+    private static String handled(String code) {
+        return "grpc_server_handled_total{grpc_code=\"" + code + "\"," + PUT;
+    }
+
+    @Test
+    void withoutAQuotaTheDiskIsTheLimitOfTheStore() throws Exception {
+        assertThat(page().of("etcd_server_quota_backend_bytes")).isInfinite();
+        port.node().standOn(new DiskStatus(new StorageSpace("/data", 900, 200, SpaceLevel.AMPLE), DiskStall.NONE));
+        Page page = page();
+        assertThat(page.of("etcd_server_quota_backend_bytes"))
+                .isEqualTo(page.of("etcd_mvcc_db_total_size_in_bytes") + 700);
     }
 
     @Test
