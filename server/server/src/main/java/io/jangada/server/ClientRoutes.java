@@ -65,7 +65,9 @@ final class ClientRoutes implements Routes {
             request = routes.plain().begin(exchange);
         }
         if (request == null) {
-            exchange.respond(Response.text(404, "Not Found\n"));
+            // As in etcd, OPTIONS succeeds at each path: load balancers send it as their check.
+            boolean check = exchange.method().equals("OPTIONS");
+            exchange.respond(check ? Response.text(200, "") : Response.text(404, "Not Found\n"));
             request = Exchange.Listener.NONE;
         }
         return request;

@@ -28,6 +28,7 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.net.ServerError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -120,7 +121,7 @@ public final class ClusterClient {
             } catch (StatusRuntimeException e) {
                 if (!CallProblem.neverSent(e)) {
                     failure = failed(e, adviceIfUnknown);
-                    if (!repeatable || e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+                    if (!isFromLearner(e) && (!repeatable || e.getStatus().getCode() != Status.Code.UNAVAILABLE)) {
                         throw failure;
                     }
                 }
@@ -129,6 +130,11 @@ public final class ClusterClient {
             }
         }
         throw failure == null ? ClientException.unreachable(unreachable) : failure;
+    }
+
+    /** A learner rejects a request before it has any effect, so each request can go to the next endpoint. */
+    private static boolean isFromLearner(StatusRuntimeException e) {
+        return ServerError.NOT_FOR_LEARNERS.text().equals(e.getStatus().getDescription());
     }
 
     private Channel channel() {
@@ -146,7 +152,8 @@ public final class ClusterClient {
                 ? endpoints.get(current) + " did not answer in time (--timeout)"
                 : CallProblem.message(endpoints.get(current), e);
         boolean unknown = (code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED)
-                && !text.equals("etcdserver: no leader");
+                && !text.equals(ServerError.NO_LEADER.text())
+                && !isFromLearner(e);
         return new ClientException(
                 ClientException.Kind.FAILED, text + " (" + code + ")" + (unknown ? adviceIfUnknown : ""));
     }

@@ -10,9 +10,11 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.net.ServerError;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +75,31 @@ class LostConnectionTest {
         assertThatThrownBy(() -> client.put(PutRequest.getDefaultInstance()))
                 .hasMessage("the connection to " + first + " was lost (UNAVAILABLE). The outcome of the write is"
                         + " unknown: read the key before you repeat it.");
+    }
+
+    @Test
+    void aWriteThatALearnerRejectsGoesToTheNextEndpoint() {
+        Server learner = Server.builder()
+                .http(0)
+                .service(GrpcService.builder()
+                        .addService(new KVGrpc.KVImplBase() {
+                            @Override
+                            public void put(PutRequest request, StreamObserver<PutResponse> observer) {
+                                observer.onError(
+                                        ServerError.NOT_FOR_LEARNERS.status().asRuntimeException());
+                            }
+                        })
+                        .build())
+                .build();
+        try {
+            ServerEndpoint rejecting = endpoint(learner);
+            assertThatThrownBy(() -> new ClusterClient(List.of(rejecting)).put(PutRequest.getDefaultInstance()))
+                    .hasMessage("etcdserver: rpc not supported for learner (UNAVAILABLE)");
+            assertThatThrownBy(() -> new ClusterClient(List.of(rejecting, first)).put(PutRequest.getDefaultInstance()))
+                    .hasMessageStartingWith("the connection to " + first);
+        } finally {
+            learner.closeAsync();
+        }
     }
 
     @Test

@@ -37,10 +37,12 @@ final class CallChecks implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         // Installers use a new voter as soon as it is healthy, which can be a moment before its promotion.
-        boolean learner = clusterView.staysLearner();
+        ServerError ofLearner = clusterView.staysLearner()
+                ? LearnerRules.errorFor(IncomingCall.current(), call.getMethodDescriptor())
+                : null;
         return new MessageCheck<>(next.startCall(call, headers), call, message -> {
             ServerError alarm = alarms.errorFor(message, service);
-            return alarm == null && learner ? LearnerRules.errorFor(message) : alarm;
+            return alarm == null && ofLearner != null && !LearnerRules.isAllowed(message) ? ofLearner : alarm;
         });
     }
 }

@@ -8,7 +8,9 @@ import io.jangada.server.net.Charge;
 import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
 import io.netty.channel.EventLoop;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call that lasts until its client, or this server, ends it. Subclasses run on the event loop of the connection.
@@ -26,6 +28,7 @@ abstract class ClientStream<A> {
     private final IncomingCall call = IncomingCall.current();
     private final OpenStreams streams;
     private final Runnable stop = this::stop;
+    private @Nullable Future<?> deadline;
     private boolean ended;
 
     /** Creates a stream for a call that has just been received. Call this on its event loop, then {@link #open}. */
@@ -38,8 +41,17 @@ abstract class ClientStream<A> {
         this.observer.setOnReadyHandler(() -> inOrder(this::ready));
     }
 
-    /** Lets the stream end when the server stops, or when there is no leader and the client requires one. */
+    /**
+     * Lets the stream end at the client's deadline, when the server stops, or when there is no leader and the client
+     * requires one.
+     */
     final void open() {
+        long timeoutMillis = call.timeoutMillis();
+        if (timeoutMillis > 0) {
+            // A client that has lost its network cannot cancel the call.
+            Runnable timeOut = () -> fail(ServerError.DEADLINE_EXCEEDED.status());
+            deadline = eventLoop().schedule(timeOut, timeoutMillis, TimeUnit.MILLISECONDS);
+        }
         streams.add(stop);
         if (call.requiresLeader()) {
             checkLeader(System.nanoTime());
@@ -131,6 +143,9 @@ abstract class ClientStream<A> {
         if (!ended) {
             ended = true;
             streams.remove(stop);
+            if (deadline != null) {
+                deadline.cancel(false);
+            }
             close();
         }
     }

@@ -17,6 +17,7 @@ import io.jangada.etcd.election.ResignResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
+import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.watch.Watch;
@@ -30,6 +31,7 @@ import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -38,11 +40,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The Election service: clients elect one of them, whose leadership ends with its lease. */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
-    // Clients compare these texts, and for the first two also the code UNKNOWN, which etcd sends.
+    // Clients compare these texts, and the code UNKNOWN, which etcd sends.
     private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
     private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
-    private static final Status NO_LEADER_KEY =
-            Status.INVALID_ARGUMENT.withDescription("\"leader\" field must be provided");
+    private static final Status NO_LEADER_KEY = Status.UNKNOWN.withDescription("\"leader\" field must be provided");
+    private static final Status NO_LEASE = Status.UNKNOWN.withDescription(KvError.LEASE_NOT_FOUND.text());
 
     private final KeyValueStore store;
     private final AccessControl access;
@@ -79,7 +81,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         UnaryCall<CampaignResponse> call = UnaryCall.beginWaiting("campaign", observer, limits);
         Bytes name = ByteStrings.of(request.getName());
         call.step(() -> call.replyAfter(
-                waiting.enter(name, request.getLease(), ByteStrings.of(request.getValue()), call),
+                withCodesOfEtcd(waiting.enter(name, request.getLease(), ByteStrings.of(request.getValue()), call)),
                 place -> CampaignResponse.newBuilder()
                         .setHeader(headers.at(store.revision()))
                         .setLeader(LeaderKey.newBuilder()
@@ -94,7 +96,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> observer) {
         UnaryCall<ProclaimResponse> call = UnaryCall.begin("proclaim", observer, limits);
         call.step(() -> call.replyAfter(
-                line.replace(place(request.getLeader()), ByteStrings.of(request.getValue()), call), replaced -> {
+                withCodesOfEtcd(line.replace(place(request.getLeader()), ByteStrings.of(request.getValue()), call)),
+                replaced -> {
                     if (!replaced) {
                         throw new ExplainedException(NOT_LEADER);
                     }
@@ -112,6 +115,14 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 left -> ResignResponse.newBuilder()
                         .setHeader(headers.at(store.revision()))
                         .build()));
+    }
+
+    private static <T> CompletableFuture<T> withCodesOfEtcd(CompletableFuture<T> outcome) {
+        return outcome.exceptionallyCompose(failure -> {
+            boolean noLease = GrpcErrors.causeOf(failure) instanceof KvException refused
+                    && refused.error() == KvError.LEASE_NOT_FOUND;
+            return CompletableFuture.failedFuture(noLease ? new ExplainedException(NO_LEASE) : failure);
+        });
     }
 
     private static Place place(LeaderKey leader) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the metadata that clients send with their requests: whether they require a leader, and their API version. */
 final class RequestMetadata {
-    private static final AsciiString CLIENT_API_VERSION = AsciiString.cached("client-api-version");
+    static final AsciiString CLIENT_API_VERSION = AsciiString.cached("client-api-version");
 
     private final LeaderWatch watch;
 

@@ -1,13 +1,11 @@
 package io.jangada.server.api;
 
-import io.grpc.Status;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.server.api.WaitingLine.Place;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
-import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
@@ -24,8 +22,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class WaitingClients {
     private static final long TTL_SECONDS = 60;
-    private static final Status DEADLINE_EXCEEDED =
-            Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
     private final Commands commands;
     private final WaitingLine line;
@@ -102,7 +98,8 @@ final class WaitingClients {
             if (timeoutMillis > 0) {
                 // A client that has lost its network cannot cancel the call.
                 long leftNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) - (System.nanoTime() - startNanos);
-                Runnable timeOut = () -> first.completeExceptionally(new ExplainedException(DEADLINE_EXCEEDED));
+                Runnable timeOut =
+                        () -> first.completeExceptionally(new ServerException(ServerError.DEADLINE_EXCEEDED));
                 timers.add(call.eventLoop().schedule(timeOut, leftNanos, TimeUnit.NANOSECONDS));
             }
             if (renewsLease) {

@@ -1,5 +1,6 @@
 package io.jangada.server.command;
 
+import io.jangada.server.api.ApiVersion;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.HttpUrl;
 import java.util.List;
@@ -38,6 +39,9 @@ final class ReadyReports implements ServerEvents {
     /** Logs the lines of etcd 3.5 and 3.4. */
     @Override
     public void serving() {
+        // The end-to-end tests of etcd 3.4 wait for these two lines.
+        LOG.info("published local member to cluster through raft");
+        LOG.info("enabled capabilities for version {} of the etcd API", ApiVersion.CLUSTER);
         LOG.info("serving client traffic {}", secure ? "securely" : "insecurely, because no client URL uses https");
         LOG.info("serving {}client requests on {}", secure ? "" : "insecure ", addresses);
         if (notifySocket != null) {

@@ -21,7 +21,9 @@ public record CrossOriginAccess(WebOrigins origins) {
             return false;
         }
         exchange.addHeader("access-control-allow-methods", "GET, POST");
-        exchange.addHeader("access-control-allow-headers", "accept, content-type, authorization");
+        exchange.addHeader(
+                "access-control-allow-headers",
+                "accept, content-type, authorization, grpc-timeout, grpc-metadata-hasleader, grpc-metadata-token");
         exchange.respond(Response.text(200, ""));
         return true;
     }

@@ -68,6 +68,11 @@ public abstract class Exchange {
         /** Called if the client has canceled the request or lost the connection before the end of the response. */
         default void canceled() {}
 
+        /** Returns whether the response can wait for any time, so that it needs a client that is certainly there. */
+        default boolean isLasting() {
+            return false;
+        }
+
         /** Called if a limit revokes the call. The exchange is aborted unless the response ends now. */
         default void revoked(ServerError error) {}
 

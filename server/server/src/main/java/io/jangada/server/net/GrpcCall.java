@@ -298,7 +298,7 @@ abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.List
 
     @Override
     public final long timeoutMillis() {
-        return GrpcHeaders.timeoutMillis(exchange.headers());
+        return GrpcHeaders.timeoutMillis(exchange.headers().get(GrpcHeaders.TIMEOUT));
     }
 
     @Override

@@ -16,7 +16,7 @@ final class GrpcHeaders {
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
-    private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
+    static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
     private static final AsciiString ACCEPT_ENCODING = AsciiString.cached("grpc-accept-encoding");
     private static final AsciiString GZIP = AsciiString.cached("gzip");
     private static final AsciiString HTTP_OK = AsciiString.cached("200");
@@ -95,9 +95,8 @@ final class GrpcHeaders {
                 || type.startsWith("application/grpc;");
     }
 
-    /** Returns the time that the client gives to the call; 0 if it has set none. */
-    static long timeoutMillis(Http2Headers headers) {
-        CharSequence text = headers.get(TIMEOUT);
+    /** Returns the time in the value of the header {@link #TIMEOUT}; 0 if there is no valid one. */
+    static long timeoutMillis(@Nullable CharSequence text) {
         int digits = text == null ? 0 : text.length() - 1;
         if (text == null || digits < 1 || digits > 8) {
             return 0;

@@ -16,12 +16,16 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange over an HTTP/1.1 connection, which has one at a time. */
 final class Http1Exchange extends Exchange {
     /** The codec keeps a buffer for its longest line, so the connection ends after larger headers. */
     private static final long ORDINARY_HEADER_BYTES = 16 << 10;
+
+    /** The start of a target in the form for proxies, which a server must accept too (RFC 9112, §3.2.2). */
+    private static final Pattern SCHEME_AND_HOST = Pattern.compile("^https?://[^/?#]*", Pattern.CASE_INSENSITIVE);
 
     private final ChannelHandlerContext context;
     private final HttpRequest request;
@@ -67,7 +71,8 @@ final class Http1Exchange extends Exchange {
 
     @Override
     String target() {
-        return request.uri();
+        String target = request.uri();
+        return target.startsWith("/") ? target : SCHEME_AND_HOST.matcher(target).replaceFirst("");
     }
 
     @Override
@@ -115,6 +120,8 @@ final class Http1Exchange extends Exchange {
         }
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        } else if (!request.protocolVersion().isKeepAliveDefault()) {
+            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
         context.write(response);
     }

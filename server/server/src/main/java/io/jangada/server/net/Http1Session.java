@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.CombinedChannelDuplexHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -51,6 +52,10 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
     private boolean received;
 
     private boolean stopping;
+    /** True if the client has closed its sending side. */
+    private boolean inputEnded;
+    /** True after the last exchange. Further requests are discarded. */
+    private boolean closing;
 
     Http1Session(ConnectionParts connection) {
         this.connection = connection;
@@ -102,7 +107,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
             // The content has the time limit of its exchange, unless that has ended.
             input.endTimeLimit();
         }
-        if (!(message instanceof HttpObject part)) {
+        if (closing || !(message instanceof HttpObject part)) {
             ReferenceCountUtil.release(message);
         } else if (received && current != null) {
             waiting.add(part);
@@ -176,9 +181,14 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
         if (last == null || !last.hasEnded()) {
             return;
         }
-        if (stopping || !last.keepsConnection()) {
+        if (stopping) {
             current = null;
             close();
+            return;
+        }
+        if (!last.keepsConnection()) {
+            current = null;
+            closeWhenSent();
             return;
         }
         if (!context().channel().isWritable()) {
@@ -191,11 +201,45 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
         if (waiting.isEmpty()) {
             input.setSuspended(false);
         }
+        closeIfClientIsDone();
+    }
+
+    /**
+     * Closes the connection if the client has closed its sending side and no response is due. The server cannot
+     * distinguish such a client from one that has left, so a watch or the wait for a lock ends.
+     */
+    private void closeIfClientIsDone() {
+        Http1Exchange exchange = current;
+        if (!inputEnded) {
+            return;
+        }
+        if (exchange == null || (exchange.hasEnded() && !received)) {
+            closeWhenSent();
+        } else if (!exchange.hasEnded() && (!received || exchange.listener().isLasting())) {
+            Input.closeNow(context().channel());
+        }
+    }
+
+    /** Closes the connection after the last response is in the socket, which takes long if the client reads slowly. */
+    private void closeWhenSent() {
+        discardRequests();
+        context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
+            if (inputEnded) {
+                context().close();
+            } else {
+                close();
+            }
+        });
+    }
+
+    private void discardRequests() {
+        closing = true;
+        waiting.forEach(ReferenceCountUtil::release);
+        waiting.clear();
     }
 
     private void close() {
-        waiting.forEach(ReferenceCountUtil::release);
-        waiting.clear();
+        discardRequests();
         Lingering.close(context().writeAndFlush(Unpooled.EMPTY_BUFFER), LINGER_MILLIS);
     }
 
@@ -219,11 +263,14 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
         }
     }
 
-    /** Closes connections without a request. */
+    /** Closes connections without a request, and those on which none can follow. */
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) {
         if (event instanceof IdleStateEvent && (current == null || !received || current.hasEnded())) {
             channel.close();
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            closeIfClientIsDone();
         }
     }
 
@@ -233,8 +280,7 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
         if (exchange != null) {
             exchange.connectionClosed();
         }
-        waiting.forEach(ReferenceCountUtil::release);
-        waiting.clear();
+        discardRequests();
         sessions.closed(this);
     }
 

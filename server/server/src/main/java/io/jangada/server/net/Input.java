@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -30,12 +32,17 @@ final class Input extends ChannelDuplexHandler {
     private boolean http2;
     private boolean timed;
     private boolean suspended;
+    /** True if the client has closed its sending side. */
+    private boolean ended;
+    /** True if the codec has received that event too. */
+    private boolean endPassed;
 
     Input(Account account, Turns turns, Channel channel) {
         this.account = account;
         this.turns = turns;
         this.channel = channel;
         this.codec = account.charge(this::revoke);
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         channel.closeFuture().addListener(closed -> {
             codec.close();
             account.close();
@@ -90,6 +97,17 @@ final class Input extends ChannelDuplexHandler {
         channel.config().setAutoRead(unread.isEmpty());
     }
 
+    /** With HTTP/1.1, a client can close its sending side and still wait for the responses to its previous bytes. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (!(event instanceof ChannelInputShutdownEvent)) {
+            context.fireUserEventTriggered(event);
+        } else {
+            ended = true;
+            turns.start(this::pass);
+        }
+    }
+
     private void pass() {
         ChannelHandlerContext context = channel.pipeline().context(this);
         if (context == null) {
@@ -102,6 +120,10 @@ final class Input extends ChannelDuplexHandler {
             }
             int size = account.admit(unread.element().readableBytes(), this::pass);
             if (size < 0) {
+                if (ended) {
+                    // The client has probably left, so it must not wait for memory.
+                    closeNow(channel);
+                }
                 break;
             }
             if (!timed && !http2) {
@@ -118,12 +140,21 @@ final class Input extends ChannelDuplexHandler {
         codec.set(Use.LASTING, unread.stream().mapToLong(ByteBuf::capacity).sum());
         channel.config().setAutoRead(unread.isEmpty());
         context.fireChannelReadComplete();
+        if (ended && http2) {
+            closeNow(channel);
+        } else if (ended && !endPassed && unread.isEmpty()) {
+            endPassed = true;
+            context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        }
     }
 
-    /** Netty's decoders ask for more bytes even if automatic reading is off. */
+    /**
+     * Netty's decoders ask for more bytes even if automatic reading is off. After the end of the input, Netty's epoll
+     * transport has removed the socket from its poll set, and closes the connection instead of waiting for an event.
+     */
     @Override
     public void read(ChannelHandlerContext context) {
-        if (unread.isEmpty()) {
+        if (unread.isEmpty() && !ended) {
             context.read();
         }
     }

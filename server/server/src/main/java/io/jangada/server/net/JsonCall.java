@@ -35,6 +35,9 @@ final class JsonCall<Q, A> extends CountedCall<Q, A> {
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
+    /** As in etcd, a header whose name begins with this text is metadata of the call. */
+    private static final String METADATA_PREFIX = "grpc-metadata-";
+
     private final MethodDescriptor<Q, A> method;
     private final Exchange exchange;
     private final boolean streams;
@@ -162,7 +165,8 @@ final class JsonCall<Q, A> extends CountedCall<Q, A> {
 
     @Override
     public @Nullable String metadata(AsciiString name) {
-        return name.equals(HttpHeaderNames.AUTHORIZATION) ? exchange.header(name) : null;
+        String value = exchange.header(METADATA_PREFIX + name);
+        return value == null && name.equals(HttpHeaderNames.AUTHORIZATION) ? exchange.header(name) : value;
     }
 
     @Override
@@ -175,14 +179,13 @@ final class JsonCall<Q, A> extends CountedCall<Q, A> {
         return exchange.channel();
     }
 
-    /** The header for time limits belongs to gRPC. */
     @Override
     public long timeoutMillis() {
-        return 0;
+        return GrpcHeaders.timeoutMillis(exchange.header(GrpcHeaders.TIMEOUT));
     }
 
     @Override
     public boolean requiresLeader() {
-        return false;
+        return "true".equals(metadata(GrpcHeaders.HAS_LEADER));
     }
 }

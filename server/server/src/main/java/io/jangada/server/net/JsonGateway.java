@@ -26,10 +26,13 @@ public final class JsonGateway {
         this.webOrigins = webOrigins;
     }
 
-    /** Starts a call. Returns null if there is no method at the path of the request. */
+    /** Starts a call. Returns null for OPTIONS, and if there is no method at the path of the request. */
     public Exchange.@Nullable Listener begin(Exchange exchange) {
         ServerMethodDefinition<?, ?> method = methodAt(exchange.path());
         if (method == null) {
+            return null;
+        }
+        if (exchange.method().equals("OPTIONS")) {
             return null;
         }
         if (!exchange.method().equals("POST")) {

@@ -128,6 +128,11 @@ final class JsonRequest<Q, A> implements Exchange.Listener {
     }
 
     @Override
+    public boolean isLasting() {
+        return CallRules.isLasting(method);
+    }
+
+    @Override
     public void writable() {
         call.writable();
     }

@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** Closes connections on which the client has sent nothing, or too little. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-        if (event instanceof IdleStateEvent) {
+        if (event instanceof IdleStateEvent || event instanceof ChannelInputShutdownEvent) {
             context.close();
         } else {
             super.userEventTriggered(context, event);

@@ -16,6 +16,7 @@ public enum ServerError {
             Status.Code.UNAVAILABLE,
             "etcdserver: this member is repairing its damaged store. Use another member, or repeat later"),
     TIMED_OUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out"),
+    DEADLINE_EXCEEDED(Status.Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
     LEADER_FAILED(Status.Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to previous leader failure"),
     REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
     TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
@@ -79,7 +80,8 @@ public enum ServerError {
     LEARNER_BEHIND(
             Status.Code.FAILED_PRECONDITION,
             "etcdserver: can only promote a learner member which is in sync with leader"),
-    NOT_FOR_LEARNERS(Status.Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
+    NOT_FOR_LEARNERS(Status.Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"),
+    NOT_FOR_LEARNERS_SINCE_3_6(Status.Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
     NOT_LEADER(Status.Code.FAILED_PRECONDITION, "etcdserver: not leader"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"),
     TRANSFER_TIMED_OUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out, leader transfer took too long");

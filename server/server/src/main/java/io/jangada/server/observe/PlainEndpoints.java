@@ -7,12 +7,13 @@ import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints for monitoring, on the same port as the gRPC services. They accept only GET and HEAD.
+ * The endpoints for monitoring, on the same port as the gRPC services. They accept only GET, HEAD and OPTIONS.
  *
  * <ul>
  *   <li>{@code /version} returns the etcd version whose API this server implements.
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class PlainEndpoints {
     private static final String METRICS = "/metrics";
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    /** Load balancers check the health with OPTIONS, so it gets the same response as GET. */
+    private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     /** The memory with which a response begins. It is charged in full while it is sent. */
     private static final long RESPONSE_BYTES = 10 << 10;
@@ -53,7 +57,7 @@ public final class PlainEndpoints {
         if (endpoint == null) {
             return null;
         }
-        if (exchange.method().equals("GET") || exchange.method().equals("HEAD")) {
+        if (METHODS.contains(exchange.method())) {
             long bytes = exchange.path().equals(METRICS) ? METRICS_BYTES : RESPONSE_BYTES;
             // A connection gets one response also while memory is short, but not many unread ones.
             exchange.charge().withWork(bytes, () -> exchange.respond(endpoint.apply(exchange)));

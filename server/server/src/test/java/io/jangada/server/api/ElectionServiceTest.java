@@ -93,13 +93,20 @@ class ElectionServiceTest {
     }
 
     @Test
+    void anUnknownLeaseHasTheCodeOfEtcd() {
+        assertError(
+                () -> election.campaign(
+                        CampaignRequest.newBuilder().setLease(999).build()),
+                "UNKNOWN etcdserver: requested lease not found");
+    }
+
+    @Test
     void theLeaderOfARequestIsRequired() {
         assertError(
                 () -> election.proclaim(ProclaimRequest.getDefaultInstance()),
-                "INVALID_ARGUMENT \"leader\" field must be provided");
+                "UNKNOWN \"leader\" field must be provided");
         assertError(
-                () -> election.resign(ResignRequest.getDefaultInstance()),
-                "INVALID_ARGUMENT \"leader\" field must be provided");
+                () -> election.resign(ResignRequest.getDefaultInstance()), "UNKNOWN \"leader\" field must be provided");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.error.ChangeRefusedException;
@@ -36,11 +37,16 @@ import io.jangada.etcd.rpc.MemberUpdateRequest;
 import io.jangada.etcd.rpc.MoveLeaderRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.StatusRequest;
+import io.jangada.etcd.rpc.WatchGrpc;
+import io.jangada.etcd.rpc.WatchRequest;
+import io.jangada.etcd.rpc.WatchResponse;
 import java.util.List;
 import java.util.TreeMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests changes of members and leader over the API: which change reaches the node, and which error clients get. */
 class MembershipServicesTest {
@@ -191,7 +197,7 @@ class MembershipServicesTest {
         KVGrpc.KVBlockingStub kv = port.client().build(KVGrpc.KVBlockingStub.class);
         RangeRequest read =
                 RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
-        String refused = "FAILED_PRECONDITION etcdserver: rpc not supported for learner";
+        String refused = "UNAVAILABLE etcdserver: rpc not supported for learner";
         assertError(() -> kv.range(read), refused);
         assertError(() -> cluster.memberList(MemberListRequest.getDefaultInstance()), refused);
         assertError(() -> remove(0x22), refused);
@@ -200,6 +206,26 @@ class MembershipServicesTest {
         assertThat(maintenance.status(StatusRequest.getDefaultInstance()).getIsLearner())
                 .isTrue();
         assertThat(admin.state(StateRequest.getDefaultInstance()).getRole()).isEqualTo("LEARNER");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.4, UNAVAILABLE",
+        "3.5, UNAVAILABLE",
+        "unknown, UNAVAILABLE",
+        "3.6, FAILED_PRECONDITION",
+        "3.10.1, FAILED_PRECONDITION",
+        "4.0, FAILED_PRECONDITION"
+    })
+    void aLearnerSendsTheErrorAfterWhichTheClientTriesAnotherMember(String version, String code) throws Exception {
+        port.node().become(learning());
+        GrpcClientBuilder client = port.client().setHeader("client-api-version", version);
+        assertError(
+                () -> client.build(KVGrpc.KVBlockingStub.class).range(RangeRequest.getDefaultInstance()),
+                code + " etcdserver: rpc not supported for learner");
+        Received<WatchResponse> responses = new Received<>();
+        client.build(WatchGrpc.WatchStub.class).watch(responses).onNext(WatchRequest.getDefaultInstance());
+        assertThat(responses.end()).isEqualTo("UNAVAILABLE etcdserver: rpc not supported for learner");
     }
 
     private static Membership learning() {

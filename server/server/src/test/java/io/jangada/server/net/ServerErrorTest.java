@@ -113,7 +113,8 @@ class ServerErrorTest {
         table.put(
                 ServerError.LEARNER_BEHIND,
                 "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader");
-        table.put(ServerError.NOT_FOR_LEARNERS, "FAILED_PRECONDITION etcdserver: rpc not supported for learner");
+        table.put(ServerError.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED context deadline exceeded");
+        addErrorsOfLearners(table);
         table.put(ServerError.NOT_LEADER, "FAILED_PRECONDITION etcdserver: not leader");
         table.put(ServerError.BAD_TRANSFEREE, "FAILED_PRECONDITION etcdserver: bad leader transferee");
         table.put(
@@ -122,6 +123,13 @@ class ServerErrorTest {
 
         assertThat(table.keySet()).isEqualTo(EnumSet.allOf(ServerError.class));
         table.forEach((error, text) -> assertThat(text(error.status())).isEqualTo(text));
+    }
+
+    private static void addErrorsOfLearners(Map<ServerError, String> table) {
+        table.put(ServerError.NOT_FOR_LEARNERS, "UNAVAILABLE etcdserver: rpc not supported for learner");
+        table.put(
+                ServerError.NOT_FOR_LEARNERS_SINCE_3_6,
+                "FAILED_PRECONDITION etcdserver: rpc not supported for learner");
     }
 
     private static void addAuthErrors(Map<ServerError, String> table) {
