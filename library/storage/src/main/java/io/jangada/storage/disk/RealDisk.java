@@ -1,5 +1,6 @@
 package io.jangada.storage.disk;
 
+import io.jangada.api.internal.FolderSync;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,9 +18,6 @@ import java.util.stream.Stream;
  * have mode 700 and new files mode 600, if the file system has POSIX permissions.
  */
 public final class RealDisk implements Disk {
-    static final boolean WINDOWS =
-            System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
-
     private final Path folder;
 
     private RealDisk(Path folder) {
@@ -163,11 +160,8 @@ public final class RealDisk implements Disk {
     }
 
     private static void syncFolder(Path folder) throws IOException {
-        if (WINDOWS) {
-            return; // Windows cannot open a folder, and its file system keeps the order of name changes
-        }
-        try (UninterruptibleChannel channel = UninterruptibleChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
+        try {
+            FolderSync.sync(folder);
         } catch (IOException e) {
             throw failure("sync folder", folder, e);
         }

@@ -1,6 +1,7 @@
 package io.jangada.kv.engine;
 
 import io.jangada.api.StateFile;
+import io.jangada.api.internal.FolderSync;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,7 +110,7 @@ record StoreFolder(Path folder) {
     /** Gives the finished database this number, durably. The next start uses it. */
     void adopt(long number) throws IOException {
         Files.move(database(UNFINISHED), database(number), StandardCopyOption.ATOMIC_MOVE);
-        sync(folder, StandardOpenOption.READ);
+        FolderSync.sync(folder);
     }
 
     /** Records for the next start that this database is damaged. */
@@ -117,8 +118,8 @@ record StoreFolder(Path folder) {
         Path mark = folder.resolve(DAMAGED);
         PrivateFiles.write(
                 mark, (database(number).getFileName() + "\n" + reason + "\n").getBytes(StandardCharsets.UTF_8));
-        sync(mark, StandardOpenOption.WRITE);
-        sync(folder, StandardOpenOption.READ);
+        syncFile(mark);
+        FolderSync.sync(folder);
     }
 
     /** Returns why this database is damaged, as far as that is known without opening it; null if no damage is known. */
@@ -156,7 +157,7 @@ record StoreFolder(Path folder) {
             aside = folder.resolve(DAMAGED + "-" + database.getFileName() + "-" + copy);
         }
         Files.move(database, aside, StandardCopyOption.ATOMIC_MOVE);
-        sync(folder, StandardOpenOption.READ);
+        FolderSync.sync(folder);
         return aside;
     }
 
@@ -201,9 +202,9 @@ record StoreFolder(Path folder) {
             } else {
                 copy(file, copy);
             }
-            sync(copy, StandardOpenOption.WRITE);
+            syncFile(copy);
         }
-        sync(target, StandardOpenOption.READ);
+        FolderSync.sync(target);
     }
 
     /** Returns whether RocksDB never modifies the file with this name: a table or a file of values. */
@@ -243,9 +244,9 @@ record StoreFolder(Path folder) {
         }
     }
 
-    private static void sync(Path path, StandardOpenOption how) throws IOException {
+    private static void syncFile(Path path) throws IOException {
         // An interrupt of the caller would fail the sync of a FileChannel.
-        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, how)) {
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }

@@ -1,6 +1,7 @@
 package io.jangada.server.data;
 
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.storage.disk.RealDisk;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -110,9 +111,7 @@ public final class BackupFile {
     private void forceNames() throws IOException {
         Path folder = file.getParent();
         if (folder != null) {
-            try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-                names.force(true);
-            }
+            RealDisk.open(folder).sync();
         }
     }
 

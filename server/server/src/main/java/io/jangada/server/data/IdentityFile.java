@@ -9,6 +9,7 @@ import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
@@ -123,14 +124,14 @@ public final class IdentityFile {
         String lastLine = CHECKSUM + checksum(content, content.length) + "\n";
         Path staged = file.resolveSibling(FILE + ".tmp");
         PrivateFiles.write(staged, (text + lastLine).getBytes(StandardCharsets.UTF_8));
-        sync(staged, StandardOpenOption.WRITE);
+        syncFile(staged);
         Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
-        sync(requireNonNull(file.toAbsolutePath().getParent()), StandardOpenOption.READ);
+        RealDisk.open(requireNonNull(file.toAbsolutePath().getParent())).sync();
     }
 
-    private static void sync(Path path, StandardOpenOption how) throws IOException {
+    private static void syncFile(Path path) throws IOException {
         // An interrupt of the program that embeds the server would fail the sync of a FileChannel.
-        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, how)) {
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }

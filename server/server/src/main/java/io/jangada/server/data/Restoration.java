@@ -8,14 +8,13 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.NodeFolder;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -188,8 +187,6 @@ public final class Restoration {
     }
 
     private static void force(Path folder) throws IOException {
-        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        RealDisk.open(folder).sync();
     }
 }
