@@ -19,17 +19,20 @@ import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
- * The options of RocksDB. One store uses about 32 MiB of native memory for a cache of its tables, up to 128 MiB for
- * values that were read, and up to 64 MiB for memory tables.
+ * The options of RocksDB. The native memory of one store is a quarter of the heap, and at most 224 MiB: a seventh for a
+ * cache of its tables, four sevenths for values that were read, and the rest for two memory tables.
  */
 final class RocksTuning implements AutoCloseable {
-    private static final long CACHE_BYTES = 32L << 20;
+    private static final long SEVENTH_BYTES =
+            Math.max(2L << 20, Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 4 / 7));
+
+    private static final long CACHE_BYTES = SEVENTH_BYTES;
 
     /** Reading a value from its file costs a system call, a checksum and a decompression. */
-    private static final long VALUE_CACHE_BYTES = 128L << 20;
+    private static final long VALUE_CACHE_BYTES = 4 * SEVENTH_BYTES;
 
     private static final long TABLE_BYTES = 16L << 20;
-    static final long MEMORY_TABLE_BYTES = 32L << 20;
+    static final long MEMORY_TABLE_BYTES = SEVENTH_BYTES;
     /** Values of this size go to files of their own. Merging tables then copies only their addresses. */
     private static final int LEAST_BLOB_BYTES = 256;
     /** RocksDB starts a new file with the list of its tables at this size. Each snapshot copies that file. */
