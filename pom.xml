@@ -36,6 +36,7 @@
     <module>server/server</module>
     <module>server/embedded</module>
     <module>server/cli</module>
+    <module>deploy</module>
     <module>testing/verify</module>
     <module>bench/benchmarks</module>
   </modules>

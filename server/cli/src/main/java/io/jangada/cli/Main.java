@@ -77,6 +77,7 @@ public final class Main {
                         .addSubcommand("put", new BenchPutCommand())
                         .addSubcommand("watch", new BenchWatchCommand()));
         line.addSubcommand("lab", labs);
+        line.addSubcommand("completion", new CompletionCommand());
         CommandRunner.configure(line);
         return line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
     }

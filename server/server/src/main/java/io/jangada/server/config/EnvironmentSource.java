@@ -20,8 +20,12 @@ public final class EnvironmentSource {
     private static final Set<String> OTHERS = Set.of(
             "JANGADA_JAVA",
             "JANGADA_JAVA_OPTS",
+            "JANGADA_MEMORY",
             "JANGADA_MVN",
             "JANGADA_ENDPOINTS",
+            "JANGADA_CACERT",
+            "JANGADA_CERT",
+            "JANGADA_KEY",
             "JANGADA_HOME",
             "JANGADA_USER",
             "JANGADA_PASSWORD");

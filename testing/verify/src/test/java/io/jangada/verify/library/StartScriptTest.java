@@ -42,6 +42,7 @@ final class StartScriptTest {
     void aCommandBuildsOnlyIfItsOwnSourcesHaveChanged() throws IOException {
         Path script = program("jangada", "");
         Files.writeString(script, Files.readString(SourceTree.root().resolve("jangada")));
+        Files.createSymbolicLink(folder.resolve("deploy"), SourceTree.root().resolve("deploy"));
         program("jdk/bin/java", "echo 'version \"17\"'");
         Path maven = program("mvn", "echo \"$@\" | grep -o ':jangada[a-z-]*' >>built");
         for (String module : List.of("server/server", "server/cli", "bench/benchmarks", "bench/others")) {

@@ -81,7 +81,7 @@ final class OverloadTest {
                 "--listen-peer-urls",
                 "http://127.0.0.1:" + ports.get(1));
         Path log = folder.resolve("server.log");
-        try (ChildProcess server = ChildProcess.start(command, folder, Map.of(), log);
+        try (ChildProcess server = ChildProcess.start(command, folder, Map.of("JANGADA_MEMORY", "2g"), log);
                 MemberChannels channels = new MemberChannels(List.of(endpoint))) {
             Waiting.until("the server serves", START_LIMIT, () -> HealthProbe.isHealthy(endpoint), server::log);
             fill(channels);

@@ -1,0 +1,7 @@
+# The settings of this server. 'jangada server --help' lists all of them.
+# The first start founds the cluster, so set 'name' and 'initial-cluster' before it.
+name: default
+data-dir: /var/lib/jangada
+listen-client-urls: http://127.0.0.1:2379
+listen-peer-urls: http://127.0.0.1:2380
+# initial-cluster: [n1=https://10.0.0.1:2380, n2=https://10.0.0.2:2380, n3=https://10.0.0.3:2380]

@@ -1,0 +1,114 @@
+package io.jangada.verify.library;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.verify.SourceTree;
+import io.jangada.verify.process.ChildProcess;
+import io.jangada.verify.process.StartScript;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests how the launcher finds the memory of a server and divides it. A script in place of Java prints the options. */
+final class LauncherTest {
+    private final Path folder;
+
+    LauncherTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "256m, 64, 32, Serial",
+        "512Mi, 192, 96, G1",
+        "1073741824, 448, 224, G1",
+        "8g, 4032, 1344, G1",
+        "1t, 30720, 10240, G1"
+    })
+    void sizesFollowTheMemory(String memory, int heap, int direct, String collector) throws IOException {
+        assertThat(options("JANGADA_MEMORY=" + memory))
+                .contains(
+                        "-Xmx" + heap + "m", "-XX:MaxDirectMemorySize=" + direct + "m", "-XX:+Use" + collector + "GC");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JANGADA_JAVA_OPTS=-Xmx6g, -XX:MaxDirectMemorySize=2048m, -Xmx448m",
+        "JANGADA_JAVA_OPTS=-Xmx100m, -Xms100m, -Xms192m",
+        "JANGADA_JAVA_OPTS=-Xms2g, -Xmx2049m, -Xms192m",
+        "JANGADA_JAVA_OPTS=-XX:MaxRAMPercentage=70, -XX:MaxRAMPercentage=70, -Xmx448m",
+        "JANGADA_JAVA_OPTS=@options, @options, -XX:+UseG1GC",
+        "JAVA_TOOL_OPTIONS=-XX:+UseZGC, -Xmx448m, -XX:+UseG1GC",
+        "JAVA_TOOL_OPTIONS=-XX:-ExitOnOutOfMemoryError, -Xmx448m, -XX:+ExitOnOutOfMemoryError",
+        "JDK_JAVA_OPTIONS=-XX:MaxDirectMemorySize=1g, -Xmx448m, -XX:MaxDirectMemorySize=224m"
+    })
+    void optionsOfTheUserWin(String variable, String present, String absent) throws IOException {
+        write("options", "-XX:+UseParallelGC # -Xmx1m");
+        assertThat(options("JANGADA_MEMORY=1g", variable)).contains(present).doesNotContain(absent);
+    }
+
+    @Test
+    void aSizeWithoutAUnitIsRejected() throws IOException {
+        ChildProcess.Finished finished = server("JANGADA_MEMORY=4096");
+        assertThat(finished.exitCode()).isEqualTo(2);
+        assertThat(finished.output()).contains("JANGADA_MEMORY=4096", "at least 256m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0::/, memory.max, max, 8192",
+        "0::/, memory.max, 268435456, 256",
+        "0::/, memory.max, 68719476736, 8192",
+        "0::/system.slice/jangada.service, system.slice/jangada.service/memory.max, 12884901888, 12288",
+        "0::/system.slice/jangada.service, system.slice/memory.high, 1073741824, 1024",
+        "4:memory:/docker/abc, memory/memory.limit_in_bytes, 536870912, 512",
+        "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, 8192"
+    })
+    void theMemoryIsTheLimitOfTheControlGroupOrHalfOfTheMachine(String group, String file, String limit, String memory)
+            throws IOException {
+        write("proc/meminfo", "MemTotal:       16777216 kB");
+        write("proc/self/cgroup", "5:cpu,cpuacct:/other\n" + group);
+        write("sys/fs/cgroup/" + file, limit);
+        String script =
+                SourceTree.root().resolve("deploy/archive/libexec/memory.bash").toString();
+        assertThat(run(List.of("bash", "-euc", ". \"$0\"; detect_memory .", script))
+                        .output())
+                .isEqualTo(memory + "\n");
+    }
+
+    private List<String> options(String... variables) throws IOException {
+        ChildProcess.Finished finished = server(variables);
+        assertThat(finished.exitCode()).as(finished.output()).isZero();
+        return finished.output().lines().toList();
+    }
+
+    private ChildProcess.Finished server(String... variables) throws IOException {
+        write("jdk/release", "JAVA_VERSION=\"17\"");
+        assertThat(write("jdk/bin/java", "#!/bin/sh\nprintf '%s\\n' \"$@\"")
+                        .toFile()
+                        .setExecutable(true))
+                .isTrue();
+        List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=" + System.getenv("PATH")));
+        command.add("JAVA_HOME=" + folder.resolve("jdk"));
+        command.addAll(List.of(variables));
+        command.addAll(StartScript.command("server"));
+        return run(command);
+    }
+
+    private ChildProcess.Finished run(List<String> command) {
+        return ChildProcess.run(command, folder, "", Duration.ofMinutes(1));
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Path file = folder.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, text + "\n");
+    }
+}
