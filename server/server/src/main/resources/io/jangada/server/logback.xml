@@ -6,7 +6,7 @@
     <target>System.err</target>
     <encoder>
       <charset>UTF-8</charset>
-      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %safeMessage</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %safeMessage</pattern>
     </encoder>
   </appender>
   <logger name="io.grpc" level="WARN"/>

@@ -3,6 +3,7 @@ package io.jangada.server.command;
 import io.jangada.server.JangadaServer;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
+import io.jangada.server.observe.ProcessLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -76,7 +77,7 @@ final class EtcdCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ProcessExit exit = new ProcessExit();
         return exit.run(() -> {
-            ServerConfig config = EtcdSettings.read(flags(), environment);
+            ServerConfig config = EtcdSettings.read(flags(), environment, ProcessLog::configure);
             ReadyReports reports =
                     new ReadyReports(config.listenClientUrls(), environment.get(SystemdNotification.VARIABLE), exit);
             JangadaServer server = JangadaServer.start(config, reports);

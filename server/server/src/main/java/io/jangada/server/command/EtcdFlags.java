@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class EtcdFlags {
     /** Flags that etcd has renamed, with their current names. */
     private static final Map<String, String> RENAMED = Map.of(
+            "log-output", "log-outputs",
             "experimental-watch-progress-notify-interval", "watch-progress-notify-interval",
             "experimental-snapshot-catchup-entries", "snapshot-catchup-entries");
 

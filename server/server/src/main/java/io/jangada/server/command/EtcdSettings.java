@@ -2,6 +2,7 @@ package io.jangada.server.command;
 
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.NearestName;
 import io.jangada.server.config.OddCharacter;
 import io.jangada.server.config.ServerConfig;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,14 +48,22 @@ final class EtcdSettings {
      * @throws ConfigException if the configuration is invalid or needs a feature that this server does not have
      */
     static ServerConfig read(Map<String, String> flags, Map<String, String> environment) {
+        return read(flags, environment, log -> {});
+    }
+
+    /** Reads a configuration, and passes on the settings of the log before it logs anything. */
+    static ServerConfig read(Map<String, String> flags, Map<String, String> environment, Consumer<LogSettings> log) {
         EtcdSettings given = new EtcdSettings();
         String file = flags.getOrDefault(CONFIG_FILE, environment.getOrDefault(variable(CONFIG_FILE), ""));
         if (file.isEmpty()) {
             given.addVariables(flags, environment);
             flags.forEach((name, value) -> given.add(name, value, "flag --" + name));
         } else {
-            LOG.info("reading the settings from {}; other flags and environment variables have no effect", file);
             given.addFile(Path.of(file));
+        }
+        log.accept(LogSettings.of(given.settings));
+        if (!file.isEmpty()) {
+            LOG.info("reading the settings from {}; other flags and environment variables have no effect", file);
         }
         return given.finish();
     }
@@ -141,6 +151,21 @@ final class EtcdSettings {
                         .orElse(""));
     }
 
+    /** Converts a flag of etcd to the default of the log setting that replaces it. Returns false for other flags. */
+    private boolean addLogFlag(String name, Settings.Given given) {
+        String value = given.value().strip();
+        if (name.equals("debug") && value.matches("1|[tT]|true|True|TRUE")) {
+            addDefault(Setting.LOG_LEVEL, "debug");
+        } else if (name.equals("logger") && value.equals("zap")) {
+            addDefault(Setting.LOG_FORMAT, "json");
+        } else if (name.endsWith("warning-unary-request-duration") && !value.matches("0s?")) {
+            addDefault(Setting.SLOW_REQUEST, LogSettings.slowRequestMillis(name, given));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
     /** Adds a value. An empty value means the default, as in etcd. */
     private void add(String name, String value, String place) {
         if (value.isBlank()) {
@@ -149,6 +174,9 @@ final class EtcdSettings {
         Optional<Setting> setting = Setting.ofKey(EtcdFlags.currentName(name));
         if (setting.isPresent()) {
             settings.put(setting.get(), value, place);
+            return;
+        }
+        if (addLogFlag(name, new Settings.Given(value, place))) {
             return;
         }
         EtcdFlags.missingFeature(name, value).ifPresent(reason -> {

@@ -2,10 +2,14 @@ package io.jangada.server.command;
 
 import io.jangada.server.JangadaServer;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
+import io.jangada.server.config.Settings;
+import io.jangada.server.observe.ProcessLog;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -59,7 +63,9 @@ public final class ServerCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ProcessExit exit = new ProcessExit();
         return exit.run(() -> {
-            ServerConfig config = ConfigReader.read(file, SettingFlags.of(spec.commandLine()), System.getenv());
+            Settings settings = ConfigReader.merge(file, SettingFlags.of(spec.commandLine()), System.getenv());
+            ProcessLog.configure(LogSettings.of(settings));
+            ServerConfig config = ConfigReader.read(null, settings, Map.of());
             if (exitWithParent) {
                 exit.requestAtEndOfInput();
             }

@@ -38,10 +38,19 @@ public final class ConfigReader {
      * @throws ConfigException if the configuration is invalid
      */
     public static ServerConfig read(@Nullable Path file, Settings flags, Map<String, String> environment) {
+        return new ConfigReader(merge(file, flags, environment)).read();
+    }
+
+    /**
+     * Returns the settings that {@link #read} uses.
+     *
+     * @throws ConfigException if a source cannot be read
+     */
+    public static Settings merge(@Nullable Path file, Settings flags, Map<String, String> environment) {
         Settings merged = file == null ? new Settings() : new YamlSource(file).read();
         merged.putAll(flags);
         merged.putAll(EnvironmentSource.read(environment));
-        return new ConfigReader(merged).read();
+        return merged;
     }
 
     private ServerConfig read() {

@@ -47,6 +47,10 @@ public enum Setting {
             "Milliseconds without a leader before an election; each member waits a random 1 to 2 times this."),
     REQUEST_TIMEOUT("request-timeout", "MS", "5000", "Maximum milliseconds for a request; clients can set less."),
     SLOW_REQUEST("slow-request", "MS", "500", "Requests that take more milliseconds are logged; 0 disables."),
+    LOG_LEVEL("log-level", "LEVEL", "info", "Least important lines of the log: debug, info, warn or error."),
+    LOG_FORMAT("log-format", "text|json", "text", "Format of the log's lines."),
+    LOG_OUTPUTS(
+            "log-outputs", "TARGETS", "stderr", "Where the log goes: stderr, stdout or files, separated by commas."),
     MAX_REQUEST_BYTES("max-request-bytes", "BYTES", "1572864", "Maximum size of a request."),
     MAX_PENDING_REQUESTS("max-pending-requests", "COUNT", "20000", "Requests in progress before more are rejected."),
     MAX_CONCURRENT_STREAMS(
@@ -188,6 +192,7 @@ public enum Setting {
     /** Returns whether a list without items means the default. */
     boolean mayBeEmpty() {
         return this == CORS
+                || this == LOG_OUTPUTS
                 || this == LISTEN_CLIENT_HTTP_URLS
                 || this == LISTEN_METRICS_URLS
                 || this == JOIN

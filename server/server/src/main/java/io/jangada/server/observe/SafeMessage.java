@@ -11,7 +11,7 @@ import java.io.StringWriter;
  * one. It applies to the events of all libraries in the process.
  */
 public final class SafeMessage extends ThrowableHandlingConverter {
-    private static final int MAX_CHARS = 10_000;
+    static final int MAX_CHARS = 10_000;
 
     @Override
     public String convert(ILoggingEvent event) {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -32,6 +33,8 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 "",
                 "1 if this member has stopped because its disk failed or an invariant was violated",
                 status.health() == NodeStatus.Health.FAILED);
+        String version = Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unknown");
+        text.gauge("jangada_build_info", label("version", version), "The version of Jangada", 1);
         writeLog(status);
         writeStore();
         writeDisk(status.disk());

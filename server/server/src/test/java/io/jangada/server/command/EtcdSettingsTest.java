@@ -7,6 +7,7 @@ import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.HistoryLimit;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.InitialMember;
+import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.PeerTlsSettings;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.transport.tls.TlsFiles;
@@ -14,12 +15,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.event.Level;
 
 /** The conversion of etcd's flags, variables and files to settings of this server. */
 class EtcdSettingsTest {
@@ -100,6 +104,32 @@ class EtcdSettingsTest {
                 .isEqualTo(EtcdSettings.read(Map.of(), Map.of()))
                 .isEqualTo(EtcdSettings.read(
                         Map.of(), Map.of("ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_'), value)));
+    }
+
+    @Test
+    void theLogHasTheFlagsOfAllVersions() throws IOException {
+        assertThat(log(Map.of("log-outputs", "default", "debug", "false"))).isEqualTo(LogSettings.DEFAULT);
+        assertThat(log(Map.of("logger", "zap", "debug", "true", "log-output", "stdout,a.log")))
+                .isEqualTo(new LogSettings(Level.DEBUG, true, List.of("stdout", "a.log")));
+        assertThat(log(Map.of("logger", "zap", "log-format", "console", "log-level", "panic", "debug", "true")))
+                .isEqualTo(new LogSettings(Level.ERROR, false, List.of("stderr")));
+        assertThat(log(Map.of(
+                                "config-file",
+                                file("log-outputs: [systemd/journal, a.log]").toString()))
+                        .outputs())
+                .containsExactly("stderr", "a.log");
+        assertThatThrownBy(() -> log(Map.of("log-level", "loud")))
+                .hasMessageContainingAll("flag --log-level", "debug, info, warn or error");
+        assertThat(EtcdSettings.read(Map.of("warning-unary-request-duration", "2s"), Map.of())
+                        .limits()
+                        .slowRequest())
+                .hasSeconds(2);
+    }
+
+    private static LogSettings log(Map<String, String> flags) {
+        List<LogSettings> applied = new ArrayList<>();
+        EtcdSettings.read(flags, Map.of(), applied::add);
+        return applied.get(0);
     }
 
     @Test

@@ -1,0 +1,84 @@
+package io.jangada.server.config;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import org.slf4j.event.Level;
+
+/**
+ * The log output of a server process. The settings also accept the values of etcd.
+ *
+ * @param outputs {@link #STDERR}, {@link #STDOUT} and the paths of files, each once
+ */
+public record LogSettings(Level level, boolean json, List<String> outputs) {
+    public static final String STDERR = "stderr";
+    public static final String STDOUT = "stdout";
+    public static final LogSettings DEFAULT = new LogSettings(Level.INFO, false, List.of(STDERR));
+
+    /**
+     * Reads the settings of the log.
+     *
+     * @throws ConfigException if a value is invalid
+     */
+    public static LogSettings of(Settings settings) {
+        return new LogSettings(
+                settings.get(Setting.LOG_LEVEL).map(LogSettings::level).orElse(DEFAULT.level),
+                settings.get(Setting.LOG_FORMAT).map(LogSettings::isJson).orElse(DEFAULT.json),
+                settings.get(Setting.LOG_OUTPUTS).map(LogSettings::outputs).orElse(DEFAULT.outputs));
+    }
+
+    /**
+     * Converts a time in etcd's format to a value of {@code slow-request}.
+     *
+     * @throws ConfigException if the time is invalid
+     */
+    public static String slowRequestMillis(String flag, Settings.Given time) {
+        try {
+            return Long.toString(GoDuration.parse(time.value().strip()).toMillis());
+        } catch (IllegalArgumentException e) {
+            throw invalid(flag, time, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Level level(Settings.Given given) {
+        return switch (given.value().strip().toLowerCase(Locale.ROOT)) {
+            case "debug" -> Level.DEBUG;
+            case "info" -> Level.INFO;
+            case "warn", "warning" -> Level.WARN;
+            case "error", "dpanic", "panic", "fatal" -> Level.ERROR;
+            default -> throw invalid(Setting.LOG_LEVEL.key(), given, "it must be debug, info, warn or error");
+        };
+    }
+
+    private static boolean isJson(Settings.Given given) {
+        return switch (given.value().strip().toLowerCase(Locale.ROOT)) {
+            case "json" -> true;
+            case "text", "console" -> false;
+            default -> throw invalid(Setting.LOG_FORMAT.key(), given, "it must be text or json");
+        };
+    }
+
+    private static List<String> outputs(Settings.Given given) {
+        List<String> outputs = Arrays.stream(given.value().split(",", -1))
+                .map(String::strip)
+                .filter(output -> !output.isEmpty())
+                .map(LogSettings::output)
+                .distinct()
+                .toList();
+        return outputs.isEmpty() ? DEFAULT.outputs : outputs;
+    }
+
+    /** A service of systemd has the journal as its standard error, which is a socket and has no usable path. */
+    private static String output(String text) {
+        return switch (text) {
+            case "default", "systemd/journal", "/dev/stderr" -> STDERR;
+            case "/dev/stdout" -> STDOUT;
+            default -> text.replaceFirst("^file://", "");
+        };
+    }
+
+    private static ConfigException invalid(String key, Settings.Given given, String why) {
+        return new ConfigException(given.place() + ": " + key + " '" + given.value() + "' cannot be used: " + why
+                + OddCharacter.hint(given.value()));
+    }
+}

@@ -1,0 +1,103 @@
+package io.jangada.server.observe;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.LogSettings;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** Applies the log settings to a server process. Its file {@code logback.xml} has their defaults. */
+public final class ProcessLog {
+    /** Equal to the pattern in {@code logback.xml}. */
+    private static final String TEXT = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %safeMessage";
+
+    private ProcessLog() {}
+
+    /**
+     * Changes the log of this process. Default settings have no effect, so they keep a user's Logback configuration.
+     *
+     * @throws ConfigException if a file cannot be written
+     */
+    public static void configure(LogSettings settings) {
+        if (!settings.equals(LogSettings.DEFAULT)) {
+            configure((LoggerContext) LoggerFactory.getILoggerFactory(), settings);
+        }
+    }
+
+    static void configure(LoggerContext context, LogSettings settings) {
+        List<OutputStreamAppender<ILoggingEvent>> appenders = settings.outputs().stream()
+                .map(output -> appender(context, output, settings.json()))
+                .toList();
+        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.detachAndStopAllAppenders();
+        appenders.forEach(root::addAppender);
+        Level level = Level.convertAnSLF4JLevel(settings.level());
+        root.setLevel(level);
+        // Some libraries have their own level, to be quieter than the rest.
+        for (Logger logger : context.getLoggerList()) {
+            if (logger.getLevel() != null && !logger.getLevel().isGreaterOrEqual(level)) {
+                logger.setLevel(level);
+            }
+        }
+    }
+
+    private static OutputStreamAppender<ILoggingEvent> appender(LoggerContext context, String output, boolean json) {
+        Layout<ILoggingEvent> layout = json ? new JsonLogLine() : text();
+        layout.setContext(context);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setContext(context);
+        encoder.setCharset(StandardCharsets.UTF_8);
+        encoder.setLayout(layout);
+        encoder.start();
+        OutputStreamAppender<ILoggingEvent> appender =
+                switch (output) {
+                    case LogSettings.STDERR -> console("System.err");
+                    case LogSettings.STDOUT -> console("System.out");
+                    default -> file(output);
+                };
+        appender.setContext(context);
+        appender.setName(output);
+        appender.setEncoder(encoder);
+        appender.start();
+        return appender;
+    }
+
+    private static Layout<ILoggingEvent> text() {
+        PatternLayout layout = new PatternLayout();
+        layout.getInstanceConverterMap().put("safeMessage", SafeMessage::new);
+        layout.setPattern(TEXT);
+        return layout;
+    }
+
+    private static ConsoleAppender<ILoggingEvent> console(String target) {
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setTarget(target);
+        return appender;
+    }
+
+    private static FileAppender<ILoggingEvent> file(String path) {
+        try {
+            // Logback would continue without the file and without a message.
+            new FileOutputStream(path, true).close();
+        } catch (IOException e) {
+            throw new ConfigException("Cannot write the log to " + e.getMessage()
+                    + ". Create its folder, permit this user to write there, or change --log-outputs.");
+        }
+        FileAppender<ILoggingEvent> appender = new FileAppender<>();
+        appender.setFile(path);
+        return appender;
+    }
+}
