@@ -17,6 +17,8 @@ module io.jangada.transport {
             io.jangada,
             io.jangada.remote,
             io.jangada.server;
+    exports io.jangada.transport.netty to
+            io.jangada.remote;
     exports io.jangada.transport.tls to
             io.jangada.remote,
             io.jangada.server;

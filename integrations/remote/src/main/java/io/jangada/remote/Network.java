@@ -1,12 +1,11 @@
 package io.jangada.remote;
 
+import io.jangada.transport.netty.NettyLoops;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -38,8 +37,7 @@ final class Network implements AutoCloseable {
 
     Network(String name, int threadCount, @Nullable RemoteTls settings) throws IOException {
         tls = settings == null ? null : new TlsHandlers(settings);
-        threads = new MultiThreadIoEventLoopGroup(
-                threadCount, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        threads = NettyLoops.newGroup(threadCount, new DefaultThreadFactory(name, true), false);
         channels = new DefaultChannelGroup(threads.next(), true);
     }
 

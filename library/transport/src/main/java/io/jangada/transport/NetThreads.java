@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.netty.NettyLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -10,16 +11,12 @@ import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -50,7 +47,7 @@ final class NetThreads {
 
     /** Returns whether native epoll is available. */
     static boolean epollAvailable() {
-        return Epoll.isAvailable();
+        return NettyLoops.epollAvailable();
     }
 
     NetThreads(NodeId self, int threads, boolean epoll) {
@@ -61,8 +58,7 @@ final class NetThreads {
             running.add(thread);
             return thread;
         };
-        group = new MultiThreadIoEventLoopGroup(
-                threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        group = NettyLoops.newGroup(threads, factory, epoll);
         open = new DefaultChannelGroup(group.next(), true);
     }
 

@@ -1,0 +1,64 @@
+package io.jangada.transport.netty;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.FileDescriptor;
+import io.netty.util.NetUtil;
+import io.netty.util.Version;
+import java.lang.reflect.InvocationTargetException;
+import java.util.concurrent.ThreadFactory;
+import java.util.stream.Stream;
+
+/** Creates event loops with the Netty of the program, which may be 4.1 or 4.2. */
+public final class NettyLoops {
+    private NettyLoops() {}
+
+    /**
+     * Returns whether native epoll works. The native code needs one version of all its classes, but build tools can
+     * combine our jar of epoll with other jars of the program's Netty.
+     */
+    public static boolean epollAvailable() {
+        try {
+            long versions = Stream.of(
+                            Epoll.class, FileDescriptor.class, EventLoopGroup.class, ByteBuf.class, NetUtil.class)
+                    .map(type -> type.getPackage().getImplementationVersion())
+                    .distinct()
+                    .count();
+            return versions == 1 && Epoll.isAvailable();
+        } catch (LinkageError excludedOrIncompatible) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns a new group of event loops for epoll or NIO.
+     *
+     * @throws IllegalStateException if the jars of Netty do not fit together
+     */
+    public static EventLoopGroup newGroup(int threads, ThreadFactory factory, boolean epoll) {
+        // Both versions have these classes. They are named as text, because Netty 4.2 deprecates them.
+        String name = epoll ? "io.netty.channel.epoll.EpollEventLoopGroup" : "io.netty.channel.nio.NioEventLoopGroup";
+        try {
+            return Class.forName(name)
+                    .asSubclass(EventLoopGroup.class)
+                    .getConstructor(int.class, ThreadFactory.class)
+                    .newInstance(threads, factory);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof RuntimeException cause) {
+                throw cause;
+            }
+            throw incompatible(e);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            throw incompatible(e);
+        }
+    }
+
+    private static IllegalStateException incompatible(Throwable cause) {
+        return new IllegalStateException(
+                "Cannot start the network threads with these jars of Netty: "
+                        + Version.identify().values()
+                        + ". Import io.netty:netty-bom in your build, so that all have the same version, 4.1 or 4.2.",
+                cause);
+    }
+}
