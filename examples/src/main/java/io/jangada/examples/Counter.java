@@ -3,7 +3,6 @@ package io.jangada.examples;
 import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
-import io.jangada.core.model.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ public final class Counter implements StateMachine<Long> {
                 .directory(Path.of("counter-" + self))
                 .requestTimeout(Duration.ofMinutes(1)); // Time to start the other nodes.
         for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(NodeId.of(id), args[id]) : builder.peer(NodeId.of(id), args[id]);
+            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
         }
         try (RaftNode<Long> node = builder.start();
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {

@@ -5,7 +5,6 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -161,7 +160,7 @@ public final class ReplicatedFiles implements StateMachine<String> {
                 .directory(Path.of("files-" + self))
                 .requestTimeout(Duration.ofMinutes(1)); // Time to start the other nodes.
         for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(NodeId.of(id), args[id]) : builder.peer(NodeId.of(id), args[id]);
+            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
         }
         try (RaftNode<String> node = builder.start();
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {

@@ -4,7 +4,6 @@ import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
-import io.jangada.core.model.NodeId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -93,7 +92,7 @@ public final class ReplicatedMap implements StateMachine<String> {
                 .directory(Path.of("map-" + self))
                 .requestTimeout(Duration.ofMinutes(1)); // Time to start the other nodes.
         for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(NodeId.of(id), args[id]) : builder.peer(NodeId.of(id), args[id]);
+            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
         }
         try (RaftNode<String> node = builder.start();
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {

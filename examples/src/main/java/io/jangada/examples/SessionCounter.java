@@ -2,7 +2,6 @@ package io.jangada.examples;
 
 import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.NodeId;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionOptions;
@@ -49,7 +48,7 @@ public final class SessionCounter {
         Jangada<SessionReply<Long>> builder = Jangada.builder(new SessionStateMachine<>(new Counter(), RESULTS))
                 .directory(Path.of("session-counter-" + self));
         for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(NodeId.of(id), args[id]) : builder.peer(NodeId.of(id), args[id]);
+            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
         }
         SessionOptions options = SessionOptions.DEFAULT.withDeadline(DEADLINE);
         try (RaftNode<SessionReply<Long>> node = builder.start();

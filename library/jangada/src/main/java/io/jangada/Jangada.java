@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * RaftNode<Long> node = Jangada.builder(new Counter())
- *         .self(NodeId.of(1), "10.0.0.1:7000")
- *         .peer(NodeId.of(2), "10.0.0.2:7000")
- *         .peer(NodeId.of(3), "10.0.0.3:7000")
+ *         .self(1, "10.0.0.1:7000")
+ *         .peer(2, "10.0.0.2:7000")
+ *         .peer(3, "10.0.0.3:7000")
  *         .directory(Path.of("counter-1"))
  *         .start();
  * }</pre>
@@ -94,6 +94,11 @@ public final class Jangada<R> {
         return this;
     }
 
+    /** Calls {@link #self(NodeId, String)} with the identity that has this number, which must not be 0. */
+    public Jangada<R> self(long id, String address) {
+        return self(NodeId.of(id), address);
+    }
+
     /**
      * Sets the address to listen on, if it differs from the one for the other nodes. {@code 0.0.0.0:7000} listens on
      * all addresses of the machine.
@@ -126,6 +131,11 @@ public final class Jangada<R> {
                     + "\". Write the port on which node " + id + " listens, as in 10.0.0.1:7000");
         }
         return this;
+    }
+
+    /** Calls {@link #peer(NodeId, String)} with the identity that has this number, which must not be 0. */
+    public Jangada<R> peer(long id, String address) {
+        return peer(NodeId.of(id), address);
     }
 
     /**

@@ -35,18 +35,9 @@ final class NodeSettings {
     /** Returns the defaults on a host, where each group keeps less of its log in memory and on disk. */
     static NodeSettings forManyGroups() {
         NodeSettings settings = new NodeSettings();
-        Limits usual = Limits.DEFAULT;
-        settings.limits = new Limits(
-                usual.maxCommandBytes(),
-                usual.maxAppendBytes(),
-                usual.maxInflightAppends(),
-                usual.maxInflightBytes(),
-                usual.maxUncommittedBytes(),
-                256 << 10,
-                usual.maxPendingReads());
+        settings.limits = Limits.DEFAULT.withMaxTailBytes(256 << 10);
         settings.snapshotPolicy = new SnapshotPolicy(10_000, 4 << 20);
-        settings.snapshotLimits = new SnapshotLimits(
-                1_000, SnapshotLimits.DEFAULT.maxChunkBytes(), SnapshotLimits.DEFAULT.bytesPerSecond());
+        settings.snapshotLimits = SnapshotLimits.DEFAULT.withTrailingEntries(1_000);
         return settings;
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.api;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -19,6 +21,20 @@ import java.util.List;
  * If a method throws an exception, the node logs it, continues without this snapshot, and takes another one later.
  */
 public interface StateSnapshot extends AutoCloseable {
+    /** Returns a snapshot that writes a copy of these bytes. {@link StateMachine#restore} gets them as a stream. */
+    static StateSnapshot of(byte[] state) {
+        byte[] copy = requireNonNull(state, "state").clone();
+        return new StateSnapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                out.write(copy);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
     /**
      * Returns the whole state as files, or an empty list to write a stream instead. Called at most once. The files must
      * exist until {@link #close} and must not change, even after that.

@@ -98,14 +98,8 @@ record NodeFactory(
     /** Returns the default limits, with fewer entries in memory if the heap is small. */
     private static Limits limitsForHeap() {
         Limits usual = Limits.DEFAULT;
-        return new Limits(
-                usual.maxCommandBytes(),
-                usual.maxAppendBytes(),
-                usual.maxInflightAppends(),
-                usual.maxInflightBytes(),
-                usual.maxUncommittedBytes(),
-                Math.min(usual.maxTailBytes(), Runtime.getRuntime().maxMemory() / 15),
-                usual.maxPendingReads());
+        return usual.withMaxTailBytes(
+                Math.min(usual.maxTailBytes(), Runtime.getRuntime().maxMemory() / 15));
     }
 
     /** Returns how this member connects to others; null without TLS. */

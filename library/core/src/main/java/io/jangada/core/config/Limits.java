@@ -3,6 +3,8 @@ package io.jangada.core.config;
 /**
  * Limits for the memory and the messages of a core. A request over a limit is rejected.
  *
+ * <p>Start with the defaults: {@code Limits.DEFAULT.withMaxCommandBytes(4 << 20)}.
+ *
  * @param maxCommandBytes the size of the largest command
  * @param maxAppendBytes the payload of one append message; a larger entry is sent alone
  * @param maxInflightAppends the number of unanswered append messages for each follower
@@ -31,6 +33,84 @@ public record Limits(
         atLeast("maxUncommittedBytes", maxUncommittedBytes, maxCommandBytes);
         atLeast("maxTailBytes", maxTailBytes, 0);
         atLeast("maxPendingReads", maxPendingReads, 1);
+    }
+
+    /** Returns a copy with this value. For a value above {@link #maxUncommittedBytes}, raise that limit first. */
+    public Limits withMaxCommandBytes(int value) {
+        return new Limits(
+                value,
+                maxAppendBytes,
+                maxInflightAppends,
+                maxInflightBytes,
+                maxUncommittedBytes,
+                maxTailBytes,
+                maxPendingReads);
+    }
+
+    public Limits withMaxAppendBytes(int value) {
+        return new Limits(
+                maxCommandBytes,
+                value,
+                maxInflightAppends,
+                maxInflightBytes,
+                maxUncommittedBytes,
+                maxTailBytes,
+                maxPendingReads);
+    }
+
+    public Limits withMaxInflightAppends(int value) {
+        return new Limits(
+                maxCommandBytes,
+                maxAppendBytes,
+                value,
+                maxInflightBytes,
+                maxUncommittedBytes,
+                maxTailBytes,
+                maxPendingReads);
+    }
+
+    public Limits withMaxInflightBytes(long value) {
+        return new Limits(
+                maxCommandBytes,
+                maxAppendBytes,
+                maxInflightAppends,
+                value,
+                maxUncommittedBytes,
+                maxTailBytes,
+                maxPendingReads);
+    }
+
+    public Limits withMaxUncommittedBytes(long value) {
+        return new Limits(
+                maxCommandBytes,
+                maxAppendBytes,
+                maxInflightAppends,
+                maxInflightBytes,
+                value,
+                maxTailBytes,
+                maxPendingReads);
+    }
+
+    public Limits withMaxTailBytes(long value) {
+        return new Limits(
+                maxCommandBytes,
+                maxAppendBytes,
+                maxInflightAppends,
+                maxInflightBytes,
+                maxUncommittedBytes,
+                value,
+                maxPendingReads);
+    }
+
+    public Limits withMaxPendingReads(int value) {
+        return new Limits(
+                maxCommandBytes,
+                maxAppendBytes,
+                maxInflightAppends,
+                maxInflightBytes,
+                maxUncommittedBytes,
+                maxTailBytes,
+                value);
     }
 
     private static void atLeast(String name, long value, long least) {

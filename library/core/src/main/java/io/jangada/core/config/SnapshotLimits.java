@@ -18,6 +18,18 @@ public record SnapshotLimits(long trailingEntries, int maxChunkBytes, long bytes
         atLeast("bytesPerSecond", bytesPerSecond, 64);
     }
 
+    public SnapshotLimits withTrailingEntries(long value) {
+        return new SnapshotLimits(value, maxChunkBytes, bytesPerSecond);
+    }
+
+    public SnapshotLimits withMaxChunkBytes(int value) {
+        return new SnapshotLimits(trailingEntries, value, bytesPerSecond);
+    }
+
+    public SnapshotLimits withBytesPerSecond(long value) {
+        return new SnapshotLimits(trailingEntries, maxChunkBytes, value);
+    }
+
     private static void atLeast(String name, long value, long least) {
         if (value < least) {
             throw new IllegalArgumentException(name + " is " + value + "; it must be at least " + least);
