@@ -6,6 +6,7 @@ module io.jangada.spring {
     requires org.slf4j;
     requires spring.beans;
     requires spring.boot;
+    requires static spring.boot.actuator;
     requires transitive spring.boot.autoconfigure;
     requires static spring.boot.health;
     requires spring.context;

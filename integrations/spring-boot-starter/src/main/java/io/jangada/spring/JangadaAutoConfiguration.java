@@ -8,8 +8,8 @@ import java.io.IOException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
  * Adds metrics and a graceful shutdown, also to a node that the application defines.
  */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(name = "jangada.enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
 public final class JangadaAutoConfiguration {
 
     JangadaAutoConfiguration() {}

@@ -2,27 +2,58 @@ package io.jangada.spring;
 
 import io.jangada.api.RaftNode;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 
-/** Adds the health indicator {@code jangada} if the application has a node and the health module of Spring Boot. */
+/** Adds the health indicator {@code jangada} if the application has a node and the health classes of Spring Boot. */
 @AutoConfiguration(after = JangadaAutoConfiguration.class)
-@ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-@ConditionalOnBooleanProperty(name = "jangada.enabled", matchIfMissing = true)
+@ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnSingleCandidate(RaftNode.class)
 public final class JangadaHealthAutoConfiguration {
+    private static final String BEAN = "jangadaHealthIndicator";
+    private static final String BOOT_3 = "org.springframework.boot.actuate.health.HealthIndicator";
+    private static final String BOOT_4 = "org.springframework.boot.health.contributor.HealthIndicator";
 
     JangadaHealthAutoConfiguration() {}
 
-    @Bean
-    @ConditionalOnEnabledHealthIndicator("jangada")
-    @ConditionalOnMissingBean(name = "jangadaHealthIndicator")
-    HealthIndicator jangadaHealthIndicator(RaftNode<?> node) {
-        return () -> NodeHealth.of(node.status());
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = BOOT_4)
+    @Conditional(IndicatorEnabled.class)
+    static final class Boot4Indicator {
+        @Bean(BEAN)
+        @ConditionalOnMissingBean(name = BEAN)
+        HealthIndicator indicator(RaftNode<?> node) {
+            return () -> {
+                NodeHealth health = NodeHealth.of(node.status());
+                return Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = BOOT_3)
+    @Conditional(IndicatorEnabled.class)
+    @ConditionalOnMissingClass(BOOT_4)
+    static final class Boot3Indicator {
+        @Bean(BEAN)
+        @ConditionalOnMissingBean(name = BEAN)
+        org.springframework.boot.actuate.health.HealthIndicator indicator(RaftNode<?> node) {
+            return () -> {
+                NodeHealth health = NodeHealth.of(node.status());
+                return org.springframework.boot.actuate.health.Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
+        }
     }
 }

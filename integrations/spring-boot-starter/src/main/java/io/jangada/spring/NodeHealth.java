@@ -2,39 +2,44 @@ package io.jangada.spring;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
-import org.springframework.boot.health.contributor.Health;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
-/** Converts the status of a node to the health of Spring Boot. */
-final class NodeHealth {
+/**
+ * The health of a node in the terms of Spring Boot.
+ *
+ * @param status the code of a status, such as {@code UP}
+ * @param details the reason, if the node is not up, and its state
+ */
+record NodeHealth(String status, Map<String, Object> details) {
 
-    private NodeHealth() {}
-
-    static Health of(NodeStatus status) {
+    static NodeHealth of(NodeStatus status) {
         RaftStatus raft = status.raft();
-        return verdict(status)
-                .withDetail("node", Long.toUnsignedString(raft.self().value()))
-                .withDetail("role", raft.role().name())
-                .withDetail(
-                        "leader",
-                        raft.leader().isNone()
-                                ? "none"
-                                : Long.toUnsignedString(raft.leader().value()))
-                .withDetail("term", raft.term())
-                .withDetail("commitIndex", raft.commitIndex())
-                .withDetail("appliedIndex", status.appliedIndex())
-                .withDetail("diskSpace", status.disk().space().level().name())
-                .build();
+        NodeHealth verdict = verdict(status);
+        Map<String, Object> details = new LinkedHashMap<>(verdict.details);
+        details.put("node", Long.toUnsignedString(raft.self().value()));
+        details.put("role", raft.role().name());
+        details.put(
+                "leader",
+                raft.leader().isNone()
+                        ? "none"
+                        : Long.toUnsignedString(raft.leader().value()));
+        details.put("term", raft.term());
+        details.put("commitIndex", raft.commitIndex());
+        details.put("appliedIndex", status.appliedIndex());
+        details.put("diskSpace", status.disk().space().level().name());
+        return new NodeHealth(verdict.status, details);
     }
 
-    private static Health.Builder verdict(NodeStatus status) {
+    private static NodeHealth verdict(NodeStatus status) {
         if (status.health() == NodeStatus.Health.FAILED) {
             return down("The node has failed. Remove the cause and restart it: " + status.failure());
         } else if (status.removed()) {
-            return Health.outOfService().withDetail("reason", "The node was removed from its group");
+            return outOfService("The node was removed from its group");
         } else if (!status.rejectedBy().isNone()) {
             return down("The data folder is empty, but the group exists without it. Replace this member by a new one");
         } else if (status.health() == NodeStatus.Health.CLOSED) {
-            return Health.outOfService().withDetail("reason", "The node was closed");
+            return outOfService("The node was closed");
         } else if (status.disk().stall().isThere()) {
             return down("The disk does not respond");
         } else if (status.disk().space().isFull()) {
@@ -42,10 +47,14 @@ final class NodeHealth {
         } else if (status.raft().leader().isNone()) {
             return down("No leader is known. Check that a majority of the members runs and can be reached");
         }
-        return Health.up();
+        return new NodeHealth("UP", Map.of());
     }
 
-    private static Health.Builder down(String reason) {
-        return Health.down().withDetail("reason", reason);
+    private static NodeHealth down(String reason) {
+        return new NodeHealth("DOWN", Map.of("reason", reason));
+    }
+
+    private static NodeHealth outOfService(String reason) {
+        return new NodeHealth("OUT_OF_SERVICE", Map.of("reason", reason));
     }
 }
