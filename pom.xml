@@ -3,11 +3,13 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
+  <!-- Without the option -Drevision, programs find the installed modules as <version>0.1.0-SNAPSHOT</version>. -->
+
   <!-- Gives the versions of the modules. As the parent it is part of every build with "-am", so that it is installed with each module. -->
   <parent>
     <groupId>io.jangada</groupId>
     <artifactId>jangada-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>bom/pom.xml</relativePath>
   </parent>
 
@@ -45,6 +47,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <jangada.published.versions>remove</jangada.published.versions>
 
     <!-- Only in tests: a client with another implementation of HTTP/2. -->
     <armeria.version>1.36.0</armeria.version>
@@ -409,26 +412,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Published POMs have no parent and name the version of each dependency. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
-        <configuration>
-          <flattenMode>ossrh</flattenMode>
-          <outputDirectory>${project.build.directory}</outputDirectory>
-          <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
-        </configuration>
-        <executions>
-          <execution>
-            <id>published-pom</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>flatten</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>2.46.1</version>
@@ -521,7 +504,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds jars with the sources and the Javadoc, and lists of all dependencies: mvn -Prelease install -->
+      <!-- Adds sources, Javadoc, lists of all dependencies and (in bom/pom.xml) signatures: mvn -Prelease install -->
       <id>release</id>
       <build>
         <plugins>

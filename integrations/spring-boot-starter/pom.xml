@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.jangada</groupId>
     <artifactId>jangada-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -15,8 +15,9 @@
   <description>A node in a Spring Boot application: properties, health, metrics and graceful shutdown.</description>
 
   <properties>
-    <!-- The oldest supported line. Applications choose their own version. -->
+    <!-- Applications choose their own version, from 3.0. -->
     <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-boot3.version>3.5.7</spring-boot3.version>
   </properties>
 
   <dependencies>
@@ -38,6 +39,19 @@
       <artifactId>spring-boot-health</artifactId>
       <version>${spring-boot.version}</version>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- The health classes of Spring Boot 3, which are in another package. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>${spring-boot3.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- The health classes have these annotations, and the compiler warns without them. -->

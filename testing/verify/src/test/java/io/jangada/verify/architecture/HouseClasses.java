@@ -17,12 +17,15 @@ final class HouseClasses {
     /** The package of the classes that protoc generates. */
     private static final String GENERATED = "/io/jangada/etcd/";
 
+    /** The package of the copies in the jar of the embedded server. */
+    private static final String COPIES = "/io/jangada/embedded/shaded/";
+
     private HouseClasses() {}
 
     static JavaClasses ofAllModules() {
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .withImportOption(location -> !location.contains(GENERATED))
+                .withImportOption(location -> !location.contains(GENERATED) && !location.contains(COPIES))
                 .importPackages("io.jangada");
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.verify.library;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.verify.SourceTree;
@@ -25,12 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
  * Lets Maven resolve each published module as the only dependency of a project. The versions that our parent POM
  * manages do not apply there.
  *
- * <p>The published POMs and these projects form one reactor, so the test installs nothing.
+ * <p>The published POMs and these projects form one reactor, so the test installs nothing. The script
+ * {@code .ci/consumers} runs programs against installed jars.
  */
 @Tag("slow")
 final class ConsumersTest {
     private static final String PARENT = SourceTree.read(SourceTree.root().resolve("pom.xml"));
-    private static final String VERSION = first(PARENT, "<version>([^<]+)<");
+    private static final String VERSION = PublishedPomTest.version();
 
     /** The libraries whose jars must have the tested version: the path in a repository, and the property in our POM. */
     private static final Map<String, String> LIBRARIES = Map.of(
@@ -138,28 +138,5 @@ final class ConsumersTest {
         }));
         assertThat(wrong).isEmpty();
         assertThat(checked).containsAll(LIBRARIES.keySet());
-    }
-
-    @Test
-    void theEmbeddedServerAnswersWithItsOwnDependencies(@TempDir Path folder) throws Exception {
-        Files.writeString(folder.resolve("App.java"), """
-                public class App {
-                    public static void main(String[] args) throws Exception {
-                        try (var server = io.jangada.embedded.EmbeddedJangada.start();
-                                var health = server.endpoint().resolve("/health").toURL().openStream()) {
-                            health.transferTo(System.out);
-                        }
-                    }
-                }
-                """);
-        List<String> jars = requireNonNull(CLASS_PATHS.get("jangada-embedded")).stream()
-                .map(Path::toString)
-                .toList();
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command =
-                List.of(java, "-XX:TieredStopAtLevel=1", "-cp", String.join(File.pathSeparator, jars), "App.java");
-        ChildProcess.Finished app = ChildProcess.run(command, folder, "", Duration.ofMinutes(2));
-        assertThat(app.exitCode()).as(app.output()).isZero();
-        assertThat(app.output()).contains("\"health\":\"true\"");
     }
 }

@@ -22,6 +22,8 @@ final class PublishedPomTest {
     private static final String GROUP = "io.jangada";
     /** A row with a dependency and a license. */
     private static final Pattern LICENSED = Pattern.compile("(?m)^\\| `([\\w.-]+:[\\w.-]+)` \\| [A-Z][^|]+ \\|");
+    /** The version in a snippet for Maven or Gradle. */
+    private static final Pattern SNIPPET_VERSION = Pattern.compile("[>:]([0-9.]+-SNAPSHOT)[<\"]");
 
     private final Set<String> published = published();
 
@@ -83,6 +85,32 @@ final class PublishedPomTest {
         String page = SourceTree.read(SourceTree.root().resolve("docs/dependencies.md"));
         assertThat(LICENSED.matcher(page).results().map(row -> row.group(1)))
                 .containsExactlyInAnyOrderElementsOf(needed);
+    }
+
+    @Test
+    void onePropertySetsTheVersionOfAllModules() {
+        for (Path pom : SourceTree.files("pom.xml")) {
+            Element module = read(pom);
+            Element versioned = children(module, "parent").stream().findFirst().orElse(module);
+            assertThat(text(versioned, "version")).as("version in %s", pom).isEqualTo("${revision}");
+        }
+    }
+
+    @Test
+    void thePagesNameTheDefaultVersion() {
+        Element bom = read(SourceTree.root().resolve("bom/pom.xml"));
+        List<Path> files = new ArrayList<>(SourceTree.files(".md"));
+        files.add(SourceTree.root().resolve("pom.xml"));
+        assertThat(files.stream()
+                        .flatMap(file ->
+                                SNIPPET_VERSION.matcher(SourceTree.read(file)).results())
+                        .map(match -> match.group(1)))
+                .containsOnly(text(children(bom, "properties").get(0), "revision"));
+    }
+
+    /** Returns the version of this build. */
+    static String version() {
+        return text(read(folder("jangada").resolve("target/published-pom.xml")), "version");
     }
 
     /** Returns the names of the modules in the BOM. */
