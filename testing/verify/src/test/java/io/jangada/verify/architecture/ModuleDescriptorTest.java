@@ -60,7 +60,9 @@ final class ModuleDescriptorTest {
                             "io.jangada.session")),
             requires("io.jangada.kv", "api"),
             requires("io.jangada.etcd"),
-            Map.entry("io.jangada.server", Set.of("io.jangada", "io.jangada.kv", "io.jangada.etcd")),
+            Map.entry(
+                    "io.jangada.server",
+                    Set.of("io.jangada", "io.jangada.kv", "io.jangada.etcd", "io.jangada.micrometer")),
             Map.entry("io.jangada.embedded", Set.of("io.jangada.server")));
 
     /**
