@@ -74,6 +74,7 @@
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>10.10.1</rocksdb.version>
     <snakeyaml.version>2.10</snakeyaml.version>
+    <spring-security.version>7.1.3</spring-security.version>
     <slf4j.version>2.0.17</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -224,6 +225,11 @@
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>${pcollections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.security</groupId>
+        <artifactId>spring-security-crypto</artifactId>
+        <version>${spring-security.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -75,6 +75,11 @@
       <artifactId>jose4j</artifactId>
     </dependency>
     <dependency>
+      <!-- For bcrypt. It needs no other part of Spring. -->
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-crypto</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

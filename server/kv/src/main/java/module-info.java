@@ -15,4 +15,9 @@ module io.jangada.kv {
     exports io.jangada.kv.lease;
     exports io.jangada.kv.model;
     exports io.jangada.kv.watch;
+    // The server converts the stream of a state from and to the files of etcd.
+    exports io.jangada.kv.encoding to
+            io.jangada.server;
+    exports io.jangada.kv.mvcc to
+            io.jangada.server;
 }

@@ -28,6 +28,7 @@ module io.jangada.server {
     requires org.jose4j;
     requires org.slf4j;
     requires org.snakeyaml.engine.v2;
+    requires spring.security.crypto;
     // Only the server process logs with Logback. A program with an embedded server chooses its own provider.
     requires static ch.qos.logback.classic;
     requires static ch.qos.logback.core;

@@ -3,14 +3,14 @@ package io.jangada.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code jangada snapshot}: saves, verifies and restores backups. */
+/** {@code jangada snapshot}: saves, verifies, converts and restores backups. */
 @Command(
         name = "snapshot",
         description = {
             "Saves a backup of a running cluster, verifies it, and creates a new cluster from it.",
             "%nTo restore a cluster, run 'snapshot restore' for each member of the new cluster, with the same backup"
                     + " and a new data folder. Then start the servers with the same settings. Keys keep their"
-                    + " revisions.%n"
+                    + " revisions. The commands also read the backups of etcd.%n"
         },
         exitCodeList = {
             "0:success",
@@ -25,6 +25,7 @@ final class SnapshotCommand extends CommandGroup {
         return new CommandLine(new SnapshotCommand())
                 .addSubcommand("save", new SnapshotSaveCommand())
                 .addSubcommand("status", new SnapshotStatusCommand())
+                .addSubcommand("convert", new SnapshotConvertCommand())
                 .addSubcommand("restore", SnapshotRestoreCommand.commandLine());
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.cli;
 
+import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.SettingFlags;
 import io.jangada.server.command.VersionText;
@@ -8,6 +9,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.Restoration;
+import io.jangada.server.data.RevisionBump;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
@@ -27,9 +29,10 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Creates the data folder of a member of a new cluster from a backup. Offline.",
-            "%nRun the command for each member, with the same backup, --initial-cluster and --initial-cluster-token."
+            "%nRun the command for each member, with the same backup, --initial-cluster, --initial-cluster-token"
+                    + " and --bump-revision."
                     + " Then start the servers with the same settings. The cluster and its members get new IDs, so"
-                    + " members and clients of the old cluster are rejected. To restore the same backup again with"
+                    + " members of the old cluster are rejected. To restore the same backup again with"
                     + " the same names, choose another --initial-cluster-token.%n"
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -48,11 +51,21 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             Setting.LISTEN_PEER_URLS,
             Setting.INITIAL_ADVERTISE_PEER_URLS);
 
-    @Parameters(paramLabel = "FILE", description = "A backup from 'snapshot save'.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "A backup of Jangada or etcd, or the file member/snap/db of a stopped etcd.")
     private Path file = Path.of("");
 
     @Option(names = "--config", paramLabel = "FILE", description = "YAML file with the settings of the server.")
     private @Nullable Path configuration;
+
+    @CommandLine.Mixin
+    private BumpOptions bumpOptions = new BumpOptions();
+
+    @Option(
+            names = "--skip-hash-check",
+            description = "For scripts of etcd; has no effect. A file needs no hash, but a wrong one is rejected.")
+    private boolean unusedSkipHashCheck;
 
     @CommandLine.Spec
     private CommandSpec spec = CommandSpec.create();
@@ -64,14 +77,25 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ServerConfig config = ConfigReader.read(configuration, SettingFlags.of(spec.commandLine()), System.getenv());
-        Restoration.Restored restored = Restoration.run(new BackupFile(file), config);
+        RevisionBump bump = bumpOptions.bump();
+        ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
+        Restoration.Restored restored = Restoration.run(new BackupFile(file, progress), config, bump);
+        long revision = restored.info().header().revision();
+        progress.warn(restored.info().notes());
         spec.commandLine()
                 .getOut()
                 .println("Restored revision "
-                        + restored.info().header().revision() + " with "
+                        + revision + " with "
                         + restored.info().state().keys() + " keys into " + config.dataDir() + ": member "
                         + config.name() + " (" + restored.identity().self() + ") of the new cluster "
                         + restored.identity().cluster() + ".");
+        spec.commandLine()
+                .getOut()
+                .println(
+                        bump.isNone()
+                                ? BumpOptions.WARNING + "restore with " + BumpOptions.EXAMPLE + "."
+                                : "The cluster starts at revision " + (revision + bump.amount())
+                                        + ", and all earlier history is compacted.");
         return ExitCode.OK;
     }
 }

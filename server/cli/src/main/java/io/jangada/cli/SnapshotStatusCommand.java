@@ -3,6 +3,7 @@ package io.jangada.cli;
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.output.BackupReport;
 import io.jangada.cli.output.OutputFormat;
+import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.data.BackupFile;
@@ -29,7 +30,9 @@ import picocli.CommandLine.Parameters;
             "2:the command line is wrong"
         })
 final class SnapshotStatusCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "A backup from 'snapshot save'.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "A backup of Jangada or etcd, or the file member/snap/db of a stopped etcd.")
     private Path file = Path.of("");
 
     @Option(
@@ -46,7 +49,9 @@ final class SnapshotStatusCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         try {
-            BackupInfo info = new BackupFile(file).verify();
+            ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
+            BackupInfo info = new BackupFile(file, progress).verify();
+            progress.warn(info.notes());
             if (format == OutputFormat.JSON) {
                 out.println(BackupReport.json(info));
             } else {

@@ -4,6 +4,7 @@ import io.jangada.kv.mvcc.Meta;
 import io.jangada.kv.mvcc.StateReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BiConsumer;
 
 /**
  * A summary of a snapshot, read without a store.
@@ -22,7 +23,12 @@ public record StateSummary(long appliedIndex, long appliedTerm, long revision, l
      * @throws IOException if the stream is not a valid snapshot; the message says why
      */
     public static StateSummary read(InputStream state) throws IOException {
-        StateReader.Contents contents = StateReader.check(state);
+        return read(state, (key, value) -> {});
+    }
+
+    /** Reads the stream to its end, and passes key and value of each of its records to the receiver. */
+    public static StateSummary read(InputStream state, BiConsumer<byte[], byte[]> receiver) throws IOException {
+        StateReader.Contents contents = StateReader.check(state, receiver);
         Meta meta = contents.meta();
         return new StateSummary(
                 meta.appliedIndex(), meta.appliedTerm(), meta.revision(), meta.compactRevision(), contents.keys());

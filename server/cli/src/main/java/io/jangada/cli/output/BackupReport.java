@@ -17,8 +17,13 @@ public final class BackupReport {
         table.row("entry", info.header().index() + " of term " + info.header().term());
         table.row(
                 "saved from",
-                "member " + info.header().member() + " of cluster "
-                        + info.header().cluster());
+                switch (info.format()) {
+                    case JANGADA ->
+                        "member " + info.header().member() + " of cluster "
+                                + info.header().cluster();
+                    case ETCD_BACKUP -> "a server, in the format of etcd";
+                    case ETCD_DATABASE -> "the data folder of an etcd member";
+                });
         return table;
     }
 

@@ -31,13 +31,13 @@ public record Meta(long appliedIndex, long appliedTerm, boolean exactTerm, long 
     /** The format version of the records in the engine. Stores with earlier ones need a {@link Conversion}. */
     static final int FORMAT = 5;
     /** The format version of the stream of a new store. */
-    static final int FIRST_FORMAT = 1;
+    public static final int FIRST_FORMAT = 1;
     /** The format version of the stream since the first lease. */
-    static final int FORMAT_WITH_LEASES = 2;
+    public static final int FORMAT_WITH_LEASES = 2;
     /** The format version of the stream since the first alarm. */
     static final int FORMAT_WITH_ALARMS = 3;
     /** The format version of the stream since the first user or role, and the newest that this code reads. */
-    static final int FORMAT_WITH_USERS = 4;
+    public static final int FORMAT_WITH_USERS = 4;
     /** Stores with the formats 1 to 4 add these bits to the version if they have a partial batch or periods. */
     private static final int FLAGS = 0x300;
 

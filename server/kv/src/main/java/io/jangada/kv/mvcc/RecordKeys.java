@@ -18,24 +18,24 @@ import java.util.Arrays;
  *
  * <p>A user key inside a longer key is escaped so that the order is kept: 00 becomes 00 FF, and 00 01 marks the end.
  */
-final class RecordKeys {
+public final class RecordKeys {
     static final byte[] FORMAT = {0x00};
     static final byte[] META = {0x01};
     static final byte[] EXACT_TERM = {0x02};
     static final byte[] STREAM_VERSION = {0x04};
     static final byte[] USES_FILES = {0x05};
 
-    static final byte CURRENT = 0x10;
-    static final byte HISTORY = 0x20;
+    public static final byte CURRENT = 0x10;
+    public static final byte HISTORY = 0x20;
     private static final byte PERIOD = 0x21;
-    static final byte EVENT = 0x30;
-    static final byte LEASE = 0x40;
+    public static final byte EVENT = 0x30;
+    public static final byte LEASE = 0x40;
     static final byte LEASED_KEY = 0x41;
-    private static final byte ALARM = 0x42;
-    static final byte SETTINGS = 0x43;
+    public static final byte ALARM = 0x42;
+    public static final byte SETTINGS = 0x43;
     static final byte[] AUTH = {SETTINGS};
-    static final byte USER = 0x44;
-    static final byte ROLE = 0x45;
+    public static final byte USER = 0x44;
+    public static final byte ROLE = 0x45;
     static final byte[] TOKEN_KEY = {0x46};
     static final byte TOKEN = 0x47;
     private static final byte ROW = 0x50;
@@ -45,7 +45,7 @@ final class RecordKeys {
 
     private RecordKeys() {}
 
-    static byte[] current(Bytes key) {
+    public static byte[] current(Bytes key) {
         return named(CURRENT, key);
     }
 
@@ -77,7 +77,7 @@ final class RecordKeys {
         return recordKey[end] == 0 && recordKey[end + 1] == 1;
     }
 
-    static byte[] history(Bytes key, long revision, int sub) {
+    public static byte[] history(Bytes key, long revision, int sub) {
         byte[] out = historyStart(key, POSITION_BYTES);
         putPosition(out, out.length - POSITION_BYTES, revision, sub);
         return out;
@@ -110,7 +110,7 @@ final class RecordKeys {
         return recordKey[0] == PERIOD ? Arrays.copyOfRange(recordKey, PERIOD_BYTES, recordKey.length) : recordKey;
     }
 
-    static Bytes keyOfHistory(byte[] recordKey) {
+    public static Bytes keyOfHistory(byte[] recordKey) {
         int end = recordKey.length - POSITION_BYTES - 2;
         byte[] raw = new byte[end - 1];
         int length = 0;
@@ -123,11 +123,11 @@ final class RecordKeys {
         return Bytes.wrap(length == raw.length ? raw : Arrays.copyOf(raw, length));
     }
 
-    static long revisionOfHistory(byte[] recordKey) {
+    public static long revisionOfHistory(byte[] recordKey) {
         return getLong(recordKey, recordKey.length - POSITION_BYTES);
     }
 
-    static byte[] event(long revision, int sub) {
+    public static byte[] event(long revision, int sub) {
         return atPosition(EVENT, revision, sub);
     }
 
@@ -152,19 +152,19 @@ final class RecordKeys {
     }
 
     /** Returns the revision of an event or a row. */
-    static long revisionOf(byte[] recordKey) {
+    public static long revisionOf(byte[] recordKey) {
         return getLong(recordKey, 1);
     }
 
-    static int subOf(byte[] recordKey) {
+    public static int subOf(byte[] recordKey) {
         return getInt(recordKey, 9);
     }
 
-    static byte[] lease(long id) {
+    public static byte[] lease(long id) {
         return ByteBuffer.allocate(9).put(LEASE).putLong(id).array();
     }
 
-    static long idOfLease(byte[] recordKey) {
+    public static long idOfLease(byte[] recordKey) {
         return getLong(recordKey, 1);
     }
 
@@ -202,14 +202,14 @@ final class RecordKeys {
     }
 
     /** Returns the key of a user, a role or a token. */
-    static byte[] named(byte type, Bytes name) {
+    public static byte[] named(byte type, Bytes name) {
         byte[] out = new byte[1 + name.length()];
         out[0] = type;
         System.arraycopy(name.array(), 0, out, 1, name.length());
         return out;
     }
 
-    static Bytes nameOf(byte[] recordKey) {
+    public static Bytes nameOf(byte[] recordKey) {
         return Bytes.wrap(Arrays.copyOfRange(recordKey, 1, recordKey.length));
     }
 
@@ -218,7 +218,7 @@ final class RecordKeys {
         return new byte[] {TOKEN + 1};
     }
 
-    static byte[] leasedKey(long id, Bytes key) {
+    public static byte[] leasedKey(long id, Bytes key) {
         byte[] raw = key.array();
         byte[] out = new byte[9 + raw.length];
         out[0] = LEASED_KEY;

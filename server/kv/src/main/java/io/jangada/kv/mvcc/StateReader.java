@@ -43,17 +43,17 @@ public final class StateReader {
      * @throws IOException if the stream fails or is not a valid state; the message says why
      */
     public static void read(InputStream source, long index, long term, Engine engine) throws IOException {
-        new StateReader(source, engine).fill(index, term);
+        new StateReader(source, engine).fill(index, term, (key, value) -> {});
     }
 
-    /** Checks the state in the stream as {@link #read} does, without storing it. */
-    public static Contents check(InputStream source) throws IOException {
+    /** Checks the state in the stream as {@link #read} does, and passes its records on instead of storing them. */
+    public static Contents check(InputStream source, BiConsumer<byte[], byte[]> receiver) throws IOException {
         StateReader reader = new StateReader(source, null);
-        Meta meta = reader.fill(Long.MAX_VALUE, 0);
+        Meta meta = reader.fill(Long.MAX_VALUE, 0, receiver);
         return new Contents(meta, reader.keys);
     }
 
-    private Meta fill(long index, long term) throws IOException {
+    private Meta fill(long index, long term, BiConsumer<byte[], byte[]> receiver) throws IOException {
         try {
             int format = start();
             byte[] position = new byte[Meta.BYTES];
@@ -64,7 +64,7 @@ public final class StateReader {
             }
             if (target == null) {
                 EventCheck events = new EventCheck(meta);
-                records(events::add);
+                records(receiver.andThen(events::add));
                 if (!events.passes()) {
                     throw damaged("its events and its versions contradict each other");
                 }

@@ -15,9 +15,9 @@ import java.util.Deque;
  * Presents a state as the records of a stream, in their order. They are the same on every node, whatever it has already
  * removed of the compacted versions.
  */
-final class StateRecords {
+public final class StateRecords {
     /** The flags of an event. */
-    static final int DELETION = 1;
+    public static final int DELETION = 1;
 
     private static final int REPLACED = 2;
     private static final byte[] NOTHING = {};
@@ -26,7 +26,7 @@ final class StateRecords {
     private final Receiver receiver;
     private final long compactRevision;
 
-    interface Receiver {
+    public interface Receiver {
         void accept(byte[] key, byte[] value) throws IOException;
     }
 
@@ -50,7 +50,9 @@ final class StateRecords {
         }
         RowLog log = index.log();
         for (long position = log.find(oldest); position < log.end(); position++) {
-            sendEvent(log.get(position));
+            Row row = log.get(position);
+            byte[] event = event(row.key().array(), row.isDeletion(), row.replaces());
+            receiver.accept(RecordKeys.event(row.mod(), row.sub()), event);
         }
         sendStored(RecordKeys.leaseBegin(), RecordKeys.leaseEnd());
         RowCursor leased = index.ofAllLeases();
@@ -61,7 +63,7 @@ final class StateRecords {
     }
 
     /** Returns whether a read or a watch can need a version after a compaction. */
-    static boolean isNeeded(long mod, long replacedAt, long compactRevision) {
+    public static boolean isNeeded(long mod, long replacedAt, long compactRevision) {
         return replacedAt > compactRevision || mod >= compactRevision;
     }
 
@@ -80,12 +82,12 @@ final class StateRecords {
         }
     }
 
-    private void sendEvent(Row row) throws IOException {
-        byte[] key = row.key().array();
+    /** Returns the value of the record for an event. */
+    public static byte[] event(byte[] key, boolean deletes, boolean replaces) {
         byte[] record = new byte[1 + key.length];
-        record[0] = (byte) ((row.isDeletion() ? DELETION : 0) | (row.replaces() ? REPLACED : 0));
+        record[0] = (byte) ((deletes ? DELETION : 0) | (replaces ? REPLACED : 0));
         System.arraycopy(key, 0, record, 1, key.length);
-        receiver.accept(RecordKeys.event(row.mod(), row.sub()), record);
+        return record;
     }
 
     private void sendStored(byte[] from, byte[] to) throws IOException {

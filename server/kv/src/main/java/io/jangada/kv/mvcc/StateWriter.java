@@ -38,25 +38,33 @@ public final class StateWriter {
     }
 
     private static void write(View view, OutputStream target, byte[] end) throws IOException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
-        out.write(MAGIC);
-        out.writeInt(Meta.streamVersionOf(view.records().get(RecordKeys.STREAM_VERSION)));
-        out.write(view.meta().encode());
-        new StateWriter(out).records(view, end);
-        out.flush();
+        int version = Meta.streamVersionOf(view.records().get(RecordKeys.STREAM_VERSION));
+        StateWriter writer = begin(target, version, view.meta());
+        new StateRecords(view, writer::record).sendUpTo(end);
+        writer.end();
     }
 
-    private void records(View view, byte[] end) throws IOException {
-        new StateRecords(view, this::record).sendUpTo(end);
+    /** Starts a stream with this format version. Add the records in the order of their keys. */
+    public static StateWriter begin(OutputStream target, int version, Meta meta) throws IOException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
+        out.write(MAGIC);
+        out.writeInt(version);
+        out.write(meta.encode());
+        return new StateWriter(out);
+    }
+
+    /** Ends and flushes the stream. */
+    public void end() throws IOException {
         number(0);
         number(0);
         out.writeLong(records);
+        out.flush();
     }
 
     /**
      * Writes only the part of the key that differs from the previous key, because neighbors share most of their bytes.
      */
-    private void record(byte[] key, byte[] value) throws IOException {
+    public void record(byte[] key, byte[] value) throws IOException {
         int shared = Arrays.mismatch(previous, key);
         number(shared);
         number(key.length - shared);

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * One version of a key in a stream: create revision, mod revision, version and lease (8 bytes each, big-endian), then
  * the value. Stores of the formats 1 to 4 have the same records.
  */
-final class Version {
+public final class Version {
     private static final int CREATE = 0;
     private static final int MOD = 8;
     private static final int VERSION = 16;
@@ -20,7 +20,7 @@ final class Version {
 
     private Version() {}
 
-    static byte[] encode(KeyValue kv) {
+    public static byte[] encode(KeyValue kv) {
         byte[] value = kv.value().array();
         byte[] out = new byte[VALUE + value.length];
         RecordKeys.putLong(out, CREATE, kv.createRevision());
@@ -29,6 +29,10 @@ final class Version {
         RecordKeys.putLong(out, LEASE, kv.lease());
         System.arraycopy(value, 0, out, VALUE, value.length);
         return out;
+    }
+
+    public static KeyValue decode(Bytes key, byte[] record) {
+        return new KeyValue(key, create(record), mod(record), version(record), value(record), lease(record));
     }
 
     static long create(byte[] record) {

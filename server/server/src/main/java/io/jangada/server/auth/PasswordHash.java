@@ -1,18 +1,22 @@
 package io.jangada.server.auth;
 
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * Hashes of passwords, such as {@code pbkdf2-sha256$200000$<salt>$<hash>}. The text contains everything that is needed
  * to check a password, so later versions can use other algorithms for new passwords. One hash takes about 0.06 s of CPU
- * time.
+ * time. Passwords from etcd have bcrypt hashes, such as {@code $2a$10$<salt and hash>}.
  */
-final class PasswordHash {
+public final class PasswordHash {
     private static final String ALGORITHM = "pbkdf2-sha256";
     private static final String JDK_NAME = "PBKDF2WithHmacSHA256";
 
@@ -26,7 +30,32 @@ final class PasswordHash {
     /** A hash that no password has. Checking it takes as long as checking the hash of a user. */
     static final String OF_NO_PASSWORD = text(ROUNDS, new byte[SALT_BYTES], new byte[HASH_BYTES]);
 
+    /** A hash that no password has, in the format of etcd. */
+    public static final String OF_NO_PASSWORD_IN_BCRYPT = "$2a$10$" + ".".repeat(53);
+
+    /** bcrypt ignores the rest of a longer password. */
+    public static final int MAX_BCRYPT_BYTES = 72;
+
+    private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|[12]\\d|3[01])\\$[./A-Za-z0-9]{53}");
+    private static final Pattern PBKDF2 =
+            Pattern.compile(ALGORITHM + "\\$[1-9]\\d{0,7}\\$[+/A-Za-z0-9]{22}\\$[+/A-Za-z0-9]{43}");
+
     private PasswordHash() {}
+
+    /** Returns whether this version can check passwords against this text. */
+    public static boolean isValid(String hash) {
+        return isBcrypt(hash) || PBKDF2.matcher(hash).matches();
+    }
+
+    /** Returns whether etcd can check passwords against this text. */
+    public static boolean isBcrypt(String hash) {
+        return BCRYPT.matcher(hash).matches();
+    }
+
+    /** Returns a new hash for etcd, with its default cost. The password has at most {@link #MAX_BCRYPT_BYTES}. */
+    public static String bcryptOf(String password) {
+        return BCrypt.hashpw(password, BCrypt.gensalt("$2a", 10, RANDOM));
+    }
 
     /** Returns a new hash of this password. */
     static String of(String password) {
@@ -42,6 +71,10 @@ final class PasswordHash {
 
     /** Returns whether the password has this hash. */
     static boolean matches(String password, String hash) {
+        if (isBcrypt(hash)) {
+            byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
+            return BCrypt.checkpw(Arrays.copyOf(bytes, Math.min(bytes.length, MAX_BCRYPT_BYTES)), hash);
+        }
         String[] parts = hash.split("\\$", -1);
         if (parts.length != 4 || !parts[0].equals(ALGORITHM)) {
             throw new IllegalStateException("a password was hashed with an algorithm that this version does not have."

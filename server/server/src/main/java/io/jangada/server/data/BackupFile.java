@@ -1,11 +1,22 @@
 package io.jangada.server.data;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.kv.StateSummary;
+import io.jangada.server.etcdfile.EtcdExport;
+import io.jangada.server.etcdfile.EtcdImport;
+import io.jangada.server.etcdfile.Progress;
+import io.jangada.server.etcdfile.Scratch;
 import io.jangada.storage.disk.RealDisk;
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -16,17 +27,30 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A backup file. It gets its final name only when it is complete; until then {@code .part} is appended to the name. */
+/**
+ * A backup file in the format of Jangada or of etcd. It gets its final name only when it is complete; until then
+ * {@code .part} is appended to the name.
+ */
 public final class BackupFile {
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Path file;
     private final Path part;
+    private final Progress progress;
 
     public BackupFile(Path file) {
+        this(file, Progress.NONE);
+    }
+
+    public BackupFile(Path file, Progress progress) {
+        this.progress = progress;
         this.file = file.toAbsolutePath();
         this.part = this.file.resolveSibling(file.getFileName() + ".part");
     }
@@ -45,6 +69,15 @@ public final class BackupFile {
      * @throws IOException if the backup cannot be saved; the message says why, and no partial file remains
      */
     public BackupInfo save(Source source, boolean overwrite) throws IOException {
+        return write(overwrite, channel -> copy(source, channel));
+    }
+
+    @FunctionalInterface
+    private interface Writing<T> {
+        T into(FileChannel channel) throws IOException;
+    }
+
+    private <T> T write(boolean overwrite, Writing<T> writing) throws IOException {
         rejectExisting(overwrite);
         try (FileChannel channel = open()) {
             try {
@@ -52,12 +85,12 @@ public final class BackupFile {
                 // The file may remain from an interrupted backup of an old version.
                 PrivateFiles.restrict(part);
                 channel.truncate(0);
-                BackupInfo info = copy(source, channel);
+                T result = writing.into(channel);
                 channel.force(true);
                 rejectExisting(overwrite);
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
                 forceNames();
-                return info;
+                return result;
             } catch (InUseException e) {
                 throw e;
             } catch (IOException | RuntimeException | Error e) {
@@ -77,7 +110,11 @@ public final class BackupFile {
         try {
             return FileChannel.open(
                     part,
-                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                    Set.of(
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE,
+                            LinkOption.NOFOLLOW_LINKS),
                     PrivateFiles.fileAttributes(part));
         } catch (NoSuchFileException e) {
             throw new IOException(
@@ -103,16 +140,32 @@ public final class BackupFile {
 
     private BackupInfo copy(Source source, FileChannel channel) throws IOException {
         OutputStream out = Channels.newOutputStream(channel);
-        try (InputStream in = source.open()) {
-            return BackupInfo.read(new CopyingStream(in, out), file.toString());
+        try (PushbackInputStream in = new PushbackInputStream(source.open(), EtcdImport.START_BYTES)) {
+            byte[] start = in.readNBytes(EtcdImport.START_BYTES);
+            in.unread(start);
+            if (!EtcdImport.recognizes(start)) {
+                return BackupInfo.read(new CopyingStream(in, out), file.toString());
+            }
+            in.transferTo(out);
         }
+        BackupInfo info = EtcdBackup.restore(
+                channel, file.toString(), folder(), progress, BackupFile::discard, (key, value) -> {});
+        if (info.format() != BackupInfo.Format.ETCD_BACKUP) {
+            throw BackupFormatException.damaged(file.toString(), info.fileBytes(), "it ends without its digest");
+        }
+        return info;
+    }
+
+    private static void discard(BackupHeader header, BackupWriter.Content content) throws IOException {
+        content.writeTo(OutputStream.nullOutputStream());
+    }
+
+    private Path folder() {
+        return requireNonNull(part.getParent());
     }
 
     private void forceNames() throws IOException {
-        Path folder = file.getParent();
-        if (folder != null) {
-            RealDisk.open(folder).sync();
-        }
+        RealDisk.open(folder()).sync();
     }
 
     private void deletePart(Throwable because) {
@@ -124,36 +177,100 @@ public final class BackupFile {
     }
 
     /**
-     * Reads the whole file and returns a description of its content.
+     * Reads the whole file and returns a description of its content. A large file of etcd needs temporary files in
+     * Java's folder for them.
      *
      * @throws IOException if the file is invalid; the message says where and why
      */
     public BackupInfo verify() throws IOException {
-        try (InputStream in = read()) {
-            return BackupInfo.read(in, file.toString());
+        return readRecords(Path.of(System.getProperty("java.io.tmpdir")), (key, value) -> {});
+    }
+
+    private BackupInfo readRecords(Path scratch, BiConsumer<byte[], byte[]> receiver) throws IOException {
+        try (FileChannel channel = read()) {
+            return isOfEtcd(channel)
+                    ? EtcdBackup.restore(channel, file.toString(), scratch, progress, BackupFile::discard, receiver)
+                    : BackupInfo.readRecords(stream(channel), file.toString(), receiver);
         }
     }
 
     /**
      * Passes the state in the file to the target.
      *
+     * @param scratch a folder for temporary files
      * @throws IOException if the file is invalid; the message says where and why
      */
-    public BackupInfo restore(BackupInfo.Target target) throws IOException {
-        try (InputStream in = read()) {
-            return BackupInfo.restore(in, file.toString(), target);
+    public BackupInfo restore(Path scratch, BackupInfo.Target target) throws IOException {
+        try (FileChannel channel = read()) {
+            return isOfEtcd(channel)
+                    ? EtcdBackup.restore(channel, file.toString(), scratch, progress, target, (key, value) -> {})
+                    : BackupInfo.restore(stream(channel), file.toString(), target);
         }
     }
 
-    private InputStream read() throws IOException {
+    /**
+     * The result of a conversion.
+     *
+     * @param notes warnings for the operator, including those about the source
+     */
+    public record Converted(BackupInfo source, long fileBytes, List<String> notes) {}
+
+    /**
+     * Writes the state in another backup to this file, in the format of etcd. The file gets its name as with
+     * {@link #save}. Its folder needs space for twice its size.
+     *
+     * @param passwords the new passwords of some users, by their names
+     */
+    public Converted saveForEtcd(BackupFile source, Map<String, String> passwords, boolean overwrite)
+            throws IOException {
+        return write(overwrite, channel -> {
+            try (EtcdExport export = new EtcdExport(new Scratch.Place(folder(), 0), passwords)) {
+                BackupInfo info = source.readRecords(folder(), export);
+                StateSummary state = info.state();
+                OutputStream out = Channels.newOutputStream(channel);
+                List<String> notes = new ArrayList<>(info.notes());
+                notes.addAll(
+                        export.write(state.appliedIndex(), state.revision(), state.compactRevision(), out, progress));
+                return new Converted(info, channel.size(), notes);
+            } catch (UncheckedIOException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        });
+    }
+
+    private FileChannel read() throws IOException {
+        Path database = file.resolve("member/snap/db");
+        if (Files.isRegularFile(database)) {
+            throw new IOException(file + " is a data folder of etcd. Name its file " + database);
+        }
         if (!Files.isRegularFile(file)) {
             throw new IOException("there is no file " + file);
         }
+        EtcdBackup.requireStopped(file);
         try {
-            return new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+            return FileChannel.open(file, StandardOpenOption.READ);
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
         }
+    }
+
+    private static boolean isOfEtcd(FileChannel channel) throws IOException {
+        ByteBuffer start = ByteBuffer.allocate(EtcdImport.START_BYTES);
+        return channel.read(start, 0) > 0 && EtcdImport.recognizes(start.array());
+    }
+
+    private InputStream stream(FileChannel channel) throws IOException {
+        long size = channel.size();
+        InputStream counted = new FilterInputStream(Channels.newInputStream(channel)) {
+            @Override
+            public int read(byte[] target, int from, int length) throws IOException {
+                if (channel.position() < size) {
+                    progress.report("Reading the backup", channel.position(), size);
+                }
+                return super.read(target, from, length);
+            }
+        };
+        return new BufferedInputStream(counted, BUFFER_BYTES);
     }
 
     /** Thrown if another process writes the file. */

@@ -47,8 +47,8 @@ public record BackupHeader(ClusterId cluster, NodeId member, long index, long te
         ByteBuffer bytes = ByteBuffer.wrap(start);
         if (bytes.getLong(0) != MAGIC) {
             throw new BackupFormatException(
-                    file + " is not a backup of 'jangada snapshot save': it does not start with the"
-                            + " marker of one (offset 0)");
+                    file + " is not a backup of 'jangada snapshot save' or 'etcdctl snapshot save': it does not"
+                            + " start with the marker of one (offset 0). If it is compressed, unpack it first");
         }
         int length = bytes.getInt(12);
         if (length < START_BYTES + CHECKSUM_BYTES || length > MAX_BYTES) {

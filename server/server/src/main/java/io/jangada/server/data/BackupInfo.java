@@ -3,7 +3,9 @@ package io.jangada.server.data;
 import io.jangada.kv.StateSummary;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +14,29 @@ import org.jspecify.annotations.Nullable;
  * @param contentBytes the length of the state in bytes
  * @param fingerprint the fingerprint of the state; equal for equal states, from whichever member they were saved
  * @param fileBytes the length of the file in bytes
+ * @param notes warnings for the operator
  */
-public record BackupInfo(BackupHeader header, StateSummary state, long contentBytes, long fingerprint, long fileBytes) {
+public record BackupInfo(
+        BackupHeader header,
+        StateSummary state,
+        long contentBytes,
+        long fingerprint,
+        long fileBytes,
+        Format format,
+        List<String> notes) {
+
+    /** The kinds of files that contain a state. */
+    public enum Format {
+        JANGADA,
+        ETCD_BACKUP,
+        /** The file {@code member/snap/db} in a data folder of etcd. */
+        ETCD_DATABASE
+    }
+
+    /** Describes a backup in the format of Jangada. */
+    public BackupInfo(BackupHeader header, StateSummary state, long contentBytes, long fingerprint, long fileBytes) {
+        this(header, state, contentBytes, fingerprint, fileBytes, Format.JANGADA, List.of());
+    }
 
     /**
      * Reads and checks a backup to its end.
@@ -22,6 +45,12 @@ public record BackupInfo(BackupHeader header, StateSummary state, long contentBy
      */
     public static BackupInfo read(InputStream source, String file) throws IOException {
         return read(source, file, (header, content) -> StateSummary.read(content));
+    }
+
+    /** Reads a backup like {@link #read(InputStream, String)} and passes its records to the receiver. */
+    static BackupInfo readRecords(InputStream source, String file, BiConsumer<byte[], byte[]> receiver)
+            throws IOException {
+        return read(source, file, (header, content) -> StateSummary.read(content, receiver));
     }
 
     /** Reads a backup like {@link #read(InputStream, String)} and passes the state in it to the target. */

@@ -66,6 +66,14 @@ final class DataFolder implements AutoCloseable {
     }
 
     private static void requireNoOtherProduct(Path path) {
+        Path database = path.resolve("member/snap/db");
+        if (Files.exists(database)) {
+            throw new StartException("the folder " + path + " (--data-dir) contains data of etcd, which this server"
+                    + " cannot use in place. It was not changed. Choose another folder. To move the data there, run:"
+                    + " jangada snapshot restore " + database + " --data-dir NEW_FOLDER, with the --name,"
+                    + " --initial-cluster and --initial-cluster-token of this server. All members of a cluster need"
+                    + " the same file, at best one from 'etcdctl snapshot save'");
+        }
         OTHER_PRODUCTS.forEach((content, product) -> {
             if (Files.exists(path.resolve(content))) {
                 throw new StartException("the folder " + path + " (--data-dir) contains data of " + product + " ("

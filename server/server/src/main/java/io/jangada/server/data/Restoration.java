@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the data folder of a member of a new cluster that starts with the state in a backup. Restore all members of
@@ -38,8 +39,10 @@ public final class Restoration {
 
     private final BackupFile backup;
     private final ServerConfig config;
+    private final RevisionBump bump;
 
-    private Restoration(BackupFile backup, ServerConfig config) {
+    private Restoration(BackupFile backup, ServerConfig config, RevisionBump bump) {
+        this.bump = bump;
         this.backup = backup;
         this.config = config;
     }
@@ -47,20 +50,25 @@ public final class Restoration {
     /** The identity of the restored member and a description of the backup. */
     public record Restored(Identity identity, BackupInfo info) {}
 
+    /** Creates the configured data folder with the revision of the backup. */
+    public static Restored run(BackupFile backup, ServerConfig config) {
+        return run(backup, config, RevisionBump.NONE);
+    }
+
     /**
      * Creates the configured data folder.
      *
      * @throws StartException if this is not possible; the folder is unchanged then
      */
-    public static Restored run(BackupFile backup, ServerConfig config) {
+    public static Restored run(BackupFile backup, ServerConfig config, RevisionBump bump) {
         if (config.joins()) {
             throw new StartException(
                     "a backup can only be restored into a new cluster. Remove --join and --initial-cluster-state"
                             + " existing; a member that joins a running cluster gets the state from its members");
         }
-        Restoration restoration = new Restoration(backup, config);
+        Restoration restoration = new Restoration(backup, config, bump);
         Path path = config.dataDir();
-        boolean made = !Files.exists(path);
+        Path made = firstMissing(path.toAbsolutePath());
         boolean locked = Files.exists(path.resolve(LOCK));
         try {
             if (Files.isDirectory(path)) {
@@ -76,7 +84,16 @@ public final class Restoration {
         }
     }
 
-    private Restored intoLocked(DataFolder folder, boolean made, boolean locked) throws IOException {
+    /** Returns the outermost folder of this path that does not exist, or null. */
+    private static @Nullable Path firstMissing(Path path) {
+        Path missing = null;
+        for (Path folder = path; folder != null && !Files.exists(folder); folder = folder.getParent()) {
+            missing = folder;
+        }
+        return missing;
+    }
+
+    private Restored intoLocked(DataFolder folder, @Nullable Path made, boolean locked) throws IOException {
         try {
             return into(folder);
         } catch (IOException | RuntimeException | Error e) {
@@ -109,10 +126,10 @@ public final class Restoration {
         PrivateFiles.createFolder(staging);
         Path log = staging.resolve("raft");
         Identity[] identity = new Identity[1];
-        BackupInfo info = backup.restore((header, content) -> {
+        BackupInfo info = backup.restore(staging, (header, content) -> {
             Identity self = identity(header);
             identity[0] = self;
-            write(log, self, header, content);
+            write(log, self, header, bump.applyTo(content));
         });
         force(staging);
         Files.move(log, folder.log(), StandardCopyOption.ATOMIC_MOVE);
@@ -128,13 +145,14 @@ public final class Restoration {
 
     /**
      * Returns the identity, which contains the backup's random number. So it is the same on all members, but differs
-     * from clusters that were created without a backup or from another one.
+     * from clusters that were created without a backup or from another one. Members with different bumps have different
+     * states, so they must not form one cluster either.
      */
     private Identity identity(BackupHeader header) {
         return Identity.ofFounder(
                 config,
                 "restored from " + header.cluster() + " " + header.member() + " " + header.index() + " "
-                        + Long.toHexString(header.number()));
+                        + Long.toHexString(header.number()) + (bump.isNone() ? "" : " raised by " + bump.amount()));
     }
 
     /**
@@ -161,7 +179,7 @@ public final class Restoration {
         }
     }
 
-    private static void undo(DataFolder folder, boolean made, boolean locked) throws IOException {
+    private static void undo(DataFolder folder, @Nullable Path made, boolean locked) throws IOException {
         remove(folder.path().resolve("MEMBER"));
         remove(folder.path().resolve("MEMBER.tmp"));
         remove(folder.log());
@@ -169,8 +187,11 @@ public final class Restoration {
         if (!locked) {
             remove(folder.path().resolve(LOCK));
         }
-        if (made) {
-            remove(folder.path());
+        // Each folder is empty now, unless another restore uses it too. Then its deletion fails.
+        for (Path empty = folder.path().toAbsolutePath();
+                made != null && empty != null && empty.startsWith(made);
+                empty = empty.getParent()) {
+            Files.delete(empty);
         }
     }
 

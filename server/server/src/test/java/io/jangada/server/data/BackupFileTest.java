@@ -89,7 +89,7 @@ class BackupFileTest {
             assertThat(saved.header().index()).isEqualTo(5_000);
             assertThat(saved.fileBytes()).isEqualTo(backup.length).isGreaterThan(3 * BackupHeader.CHUNK_BYTES);
             ByteArrayOutputStream content = new ByteArrayOutputStream();
-            new BackupFile(file).restore((header, state) -> state.writeTo(content));
+            new BackupFile(file).restore(folder, (header, state) -> state.writeTo(content));
             other.restore(5_000, 7, new ByteArrayInputStream(content.toByteArray()));
             assertThat(other.stateHash()).isEqualTo(store.stateHash());
         }

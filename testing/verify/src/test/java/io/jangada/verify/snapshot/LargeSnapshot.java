@@ -249,8 +249,10 @@ final class LargeSnapshot {
         try (SegmentedLog log = log(fresh, FIRST);
                 SnapshotFiles snapshots = SnapshotFiles.open(log, SnapshotOptions.DEFAULT)) {
             new BackupFile(folder.resolve("backup"))
-                    .restore((header, content) ->
-                            snapshots.take(header.index(), header.term(), MEMBERS, new Written(content)));
+                    .restore(
+                            folder,
+                            (header, content) ->
+                                    snapshots.take(header.index(), header.term(), MEMBERS, new Written(content)));
             printTime("snapshot restored from the backup");
             SnapshotMeta meta = snapshots.newest().orElseThrow();
             require(meta.fingerprint() == saved.fingerprint(), "the fingerprint is the same: " + meta);
