@@ -26,7 +26,8 @@ public final class MetricsProbe {
                                 line.substring(line.lastIndexOf(' ') + 1).replace("Inf", "Infinity"))));
     }
 
-    private static String text(String endpoint) {
+    /** Returns the whole response. */
+    public static String text(String endpoint) {
         try {
             HttpURLConnection connection = (HttpURLConnection)
                     URI.create("http://" + endpoint + "/metrics").toURL().openConnection();

@@ -38,6 +38,10 @@ public final class ServerNode {
         process = ChildProcess.start(command, folder, Map.of(), folder.resolve(name + ".log"));
     }
 
+    public long pid() {
+        return running().pid();
+    }
+
     public boolean isRunning() {
         ChildProcess current = process;
         return current != null && current.isAlive();
