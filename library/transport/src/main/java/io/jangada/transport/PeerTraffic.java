@@ -45,14 +45,19 @@ final class PeerTraffic {
         }
     }
 
-    void report(NodeId peer, boolean connected, MetricsListener listener) {
+    /** Returns the latest round-trip time; −1 if none was measured in the last second. */
+    long roundTripNanos(long nowNanos) {
         RoundTrip trip = latest;
+        return trip == null || nowNanos - trip.endNanos() > RECENT_NANOS ? -1 : trip.nanos();
+    }
+
+    void report(NodeId peer, boolean connected, MetricsListener listener) {
         listener.peerMeasured(
                 peer.value(),
                 connected,
                 sentBytes.sum(),
                 receivedBytes.sum(),
                 droppedMessages.sum(),
-                trip == null || System.nanoTime() - trip.endNanos() > RECENT_NANOS ? -1 : trip.nanos());
+                roundTripNanos(System.nanoTime()));
     }
 }
