@@ -42,7 +42,7 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
         if (tls != null) {
             try (PeerCredentials credentials = tls.open();
                     Socket socket = connect(node)) {
-                return exchange(encrypt(socket, node, credentials), greeting);
+                return exchange(encrypt(socket, node, credentials, tls), greeting);
             } catch (SSLException e) {
                 if (!tls.acceptsPlainText()) {
                     throw new IOException("TLS handshake: " + TlsHandshake.explain(e), e);
@@ -70,7 +70,7 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
         }
     }
 
-    private static Socket encrypt(Socket plain, InetSocketAddress node, PeerCredentials credentials)
+    private static Socket encrypt(Socket plain, InetSocketAddress node, PeerCredentials credentials, PeerTls tls)
             throws IOException {
         SSLSocket socket = (SSLSocket) credentials
                 .dialing()
@@ -81,6 +81,7 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
         if (credentials.areVerified()) {
             X509Certificate certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
             String problem = PeerCertificates.problemOfHost(certificate, node.getHostString());
+            problem = problem == null ? tls.problemOf(certificate) : problem;
             if (problem != null) {
                 throw new IOException(problem);
             }

@@ -2,10 +2,10 @@ package io.jangada.transport;
 
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.tls.CertificateText;
+import io.jangada.transport.tls.HostNames;
 import io.jangada.transport.tls.Validity;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.NetUtil;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +25,7 @@ final class PeerCertificates {
     /** The start of the URIs that restrict a certificate to some members. */
     static final String MEMBER_URI = "jangada:member:";
 
-    private static final int DNS_NAME = 2;
     private static final int URI = 6;
-    private static final int IP_ADDRESS = 7;
     private static final List<String> SERVER_PURPOSES = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
     private final PeerCredentials credentials;
@@ -95,6 +92,10 @@ final class PeerCertificates {
             return revoked;
         }
         X509Certificate certificate = chain(handler)[0];
+        String unwanted = settings.problemOf(certificate);
+        if (unwanted != null) {
+            return unwanted;
+        }
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             return problemOfNames(certificate, names == null ? List.of() : names, peer, host);
@@ -107,7 +108,7 @@ final class PeerCertificates {
             X509Certificate certificate, Collection<List<?>> names, NodeId peer, String host) {
         var known = directory.addressOf(peer);
         String wanted = known == null ? host : known.getHostString();
-        if (names.stream().noneMatch(name -> isHost(name, wanted))) {
+        if (names.stream().noneMatch(name -> HostNames.isHost(name, wanted))) {
             return CertificateText.describe(certificate) + " is not valid for '" + wanted + "', the host of "
                     + nameOf(peer)
                     + ", but only for " + describe(names)
@@ -137,7 +138,7 @@ final class PeerCertificates {
         try {
             Collection<List<?>> found = certificate.getSubjectAlternativeNames();
             Collection<List<?>> names = found == null ? List.of() : found;
-            return names.stream().anyMatch(name -> isHost(name, host))
+            return names.stream().anyMatch(name -> HostNames.isHost(name, host))
                     ? null
                     : CertificateText.describe(certificate) + " is not valid for '" + host + "', but only for "
                             + describe(names) + "; use one of these hosts in the address of the node";
@@ -172,23 +173,6 @@ final class PeerCertificates {
         } catch (SSLPeerUnverifiedException e) {
             return new X509Certificate[0];
         }
-    }
-
-    /** Returns whether a subject alternative name is this host. A name can start with a wildcard for one label. */
-    private static boolean isHost(List<?> name, String host) {
-        String value = String.valueOf(name.get(1));
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-        if (address != null) {
-            return name.get(0).equals(IP_ADDRESS)
-                    && Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(value));
-        }
-        if (!name.get(0).equals(DNS_NAME)) {
-            return false;
-        }
-        String pattern = value.toLowerCase(Locale.ROOT);
-        String wanted = host.toLowerCase(Locale.ROOT);
-        int dot = wanted.indexOf('.');
-        return pattern.equals(wanted) || (dot > 0 && pattern.equals("*" + wanted.substring(dot)));
     }
 
     private static String describe(Collection<List<?>> names) {

@@ -6,6 +6,7 @@ import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.tls.WatchedCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,26 +38,31 @@ public final class PeerTls {
     private record Source(
             @Nullable TlsFiles files, @Nullable SSLContext context) {}
 
+    /** The functions with which the names in verified certificates are checked. */
+    private record NameRules(
+            Function<String, @Nullable String> memberNames, Function<X509Certificate, @Nullable String> check) {}
+
     private final Source source;
     private final boolean plainText;
-    private final Function<String, @Nullable String> memberNames;
+    private final NameRules nameRules;
 
     /** The credentials of the latest transport that uses these settings. */
     private final AtomicReference<@Nullable PeerCredentials> latest;
 
     private PeerTls(
-            Source source,
-            boolean plainText,
-            Function<String, @Nullable String> memberNames,
-            AtomicReference<@Nullable PeerCredentials> latest) {
+            Source source, boolean plainText, NameRules nameRules, AtomicReference<@Nullable PeerCredentials> latest) {
         this.source = source;
         this.plainText = plainText;
-        this.memberNames = memberNames;
+        this.nameRules = nameRules;
         this.latest = latest;
     }
 
     private static PeerTls of(@Nullable TlsFiles files, @Nullable SSLContext context) {
-        return new PeerTls(new Source(files, context), false, text -> null, new AtomicReference<>());
+        return new PeerTls(
+                new Source(files, context),
+                false,
+                new NameRules(text -> null, certificate -> null),
+                new AtomicReference<>());
     }
 
     /**
@@ -105,7 +111,7 @@ public final class PeerTls {
         }
         TlsFiles all =
                 new TlsFiles(files.certificates(), files.key(), files.authorities(), requireNonNull(file, "file"));
-        return new PeerTls(new Source(all, null), plainText, memberNames, latest);
+        return new PeerTls(new Source(all, null), plainText, nameRules, latest);
     }
 
     /**
@@ -114,7 +120,7 @@ public final class PeerTls {
      * with TLS and true, then each node with false.
      */
     public PeerTls withPlainText(boolean accepted) {
-        return new PeerTls(source, accepted, memberNames, latest);
+        return new PeerTls(source, accepted, nameRules, latest);
     }
 
     /**
@@ -124,7 +130,18 @@ public final class PeerTls {
      * @param names returns null for a member without a name, and "" for one whose name is not known yet
      */
     public PeerTls withMemberNames(Function<String, @Nullable String> names) {
-        return new PeerTls(source, plainText, requireNonNull(names, "names"), latest);
+        return new PeerTls(source, plainText, new NameRules(requireNonNull(names, "names"), nameRules.check()), latest);
+    }
+
+    /**
+     * Sets a further check for the verified certificates of other nodes, on incoming and outgoing connections. It is
+     * called by any thread and must be fast.
+     *
+     * @param check returns the reason to refuse a certificate, or null to accept it
+     */
+    public PeerTls withCertificateCheck(Function<X509Certificate, @Nullable String> check) {
+        return new PeerTls(
+                source, plainText, new NameRules(nameRules.memberNames(), requireNonNull(check, "check")), latest);
     }
 
     /**
@@ -142,7 +159,12 @@ public final class PeerTls {
 
     @Nullable
     String memberName(String addressText) {
-        return memberNames.apply(addressText);
+        return nameRules.memberNames().apply(addressText);
+    }
+
+    @Nullable
+    String problemOf(X509Certificate certificate) {
+        return nameRules.check().apply(certificate);
     }
 
     /**

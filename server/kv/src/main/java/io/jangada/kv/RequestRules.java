@@ -16,8 +16,8 @@ import java.util.List;
  */
 public final class RequestRules {
     /**
-     * The maximum number of operations in one branch of a transaction, and of comparisons. A nested transaction may use
-     * what its parent leaves.
+     * The default for the maximum number of operations in one branch of a transaction, and of comparisons. A nested
+     * transaction may use what its parent leaves.
      */
     public static final int MAX_TXN_OPS = 128;
 
@@ -25,8 +25,13 @@ public final class RequestRules {
 
     /** Throws {@link KvException} if the request breaks a rule. */
     public static void check(KvRequest request) {
+        check(request, MAX_TXN_OPS);
+    }
+
+    /** Checks a request with another limit for operations. The caller must limit the depth of nested transactions. */
+    public static void check(KvRequest request, int maxTxnOps) {
         if (request instanceof TxnRequest txn) {
-            checkTxn(txn, MAX_TXN_OPS);
+            checkTxn(txn, maxTxnOps);
             // Checked after the limits above, which bound the work.
             ChangedKeys.of(txn.success());
             ChangedKeys.of(txn.failure());

@@ -4,6 +4,7 @@ import io.jangada.server.api.ApiServices;
 import io.jangada.server.api.Backend;
 import io.jangada.server.api.KeyUsage;
 import io.jangada.server.api.OpenStreams;
+import io.jangada.server.auth.NameCheck;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.Setting;
@@ -82,7 +83,9 @@ public final class ClientPort implements AutoCloseable {
 
     private static @Nullable ClientTls tlsFor(ClientListeners listeners, TlsSettings settings) {
         List<HttpUrl> urls = listeners.all();
-        return urls.stream().anyMatch(HttpUrl::secure) ? ClientTls.open(settings, urls) : null;
+        return urls.stream().anyMatch(HttpUrl::secure)
+                ? ClientTls.open(settings, urls, new NameCheck(settings.allowedNames())::problemOf)
+                : null;
     }
 
     private static ClientPort listen(

@@ -62,6 +62,9 @@ public final class JangadaServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JangadaServer.class);
     private static final Duration LEASES_TIMEOUT = Duration.ofSeconds(1);
 
+    /** A request exists once as bytes and three times as work, and one address gets only a part of the budget. */
+    private static final long BUDGET_PER_REQUEST_BYTE = 6;
+
     private static final String CLIENT_PORT = "client port";
 
     private final ServerConfig config;
@@ -130,7 +133,7 @@ public final class JangadaServer implements AutoCloseable {
 
     private void startParts(@Nullable Embedding embedding) throws IOException {
         LocalNetwork network = embedding == null ? null : embedding.network();
-        PeerTls tls = NodeFactory.peerTls(config.security().peers());
+        PeerTls tls = NodeFactory.peerTls(config.security());
         Identity identity = data.identity(tls);
         LOG.info(
                 "member {} ({}) of cluster {}: clients {}, peers {}, data {}",
@@ -141,6 +144,7 @@ public final class JangadaServer implements AutoCloseable {
                 network == null ? config.listenPeerUrls() : "in this JVM",
                 data.place());
         warnOfPlainText();
+        warnOfSmallBudget();
         nodes = new NodeFactory(config, data, identity, network, tls);
         NodeFactory.Started started = startNode();
         if (embedding != null) {
@@ -263,6 +267,17 @@ public final class JangadaServer implements AutoCloseable {
                     "clients connect to {} without TLS: everyone who can reach this address can read and write all"
                             + " keys. Use https:// and --cert-file, or a network of your own",
                     url);
+        }
+    }
+
+    private void warnOfSmallBudget() {
+        long neededBytes = BUDGET_PER_REQUEST_BYTE * config.limits().maxRequestBytes();
+        if (neededBytes > budget.limitBytes()) {
+            LOG.warn(
+                    "requests of --max-request-bytes may be rejected: they need {} MiB of memory for clients, but there"
+                            + " are {} MiB. Raise the heap and the direct memory with JANGADA_JAVA_OPTS",
+                    neededBytes >> 20,
+                    budget.limitBytes() >> 20);
         }
     }
 

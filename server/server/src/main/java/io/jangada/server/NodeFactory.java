@@ -10,11 +10,14 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.server.auth.NameCheck;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.config.PeerTlsSettings;
+import io.jangada.server.config.SecuritySettings;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerLimits;
 import io.jangada.server.data.ServerData;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.tls.TlsFiles;
@@ -95,15 +98,20 @@ record NodeFactory(
         return node.start();
     }
 
-    /** Returns the default limits, with fewer entries in memory if the heap is small. */
+    /**
+     * Returns the default limits, with fewer entries in memory if the heap is small. The size of commands does not
+     * depend on a setting, because a member must replicate the requests that others accept.
+     */
     private static Limits limitsForHeap() {
         Limits usual = Limits.DEFAULT;
-        return usual.withMaxTailBytes(
-                Math.min(usual.maxTailBytes(), Runtime.getRuntime().maxMemory() / 15));
+        return usual.withMaxCommandBytes(ServerLimits.MAX_REQUEST_BYTES)
+                .withMaxTailBytes(
+                        Math.min(usual.maxTailBytes(), Runtime.getRuntime().maxMemory() / 15));
     }
 
     /** Returns how this member connects to others; null without TLS. */
-    static @Nullable PeerTls peerTls(@Nullable PeerTlsSettings settings) {
+    static @Nullable PeerTls peerTls(SecuritySettings security) {
+        PeerTlsSettings settings = security.peers();
         if (settings == null) {
             return null;
         }
@@ -116,6 +124,7 @@ record NodeFactory(
             tls = tls.withRevocations(revocations);
         }
         return tls.withPlainText(settings.plainText())
+                .withCertificateCheck(new NameCheck(security.allowedPeers())::problemOf)
                 .withMemberNames(text ->
                         MemberAddress.tryParse(text).map(MemberAddress::name).orElse(null));
     }

@@ -53,7 +53,7 @@ public final class TestMember implements AutoCloseable {
                 new MembershipRequests(node, watch),
                 new ReadPool(1, 1),
                 new AccessControl(store, Tokens.of(TokenSettings.simple(second), budget), true),
-                new ServerLimits(second, second, 1_000_000, 100, second, WebOrigins.NONE, quotaBytes),
+                new ServerLimits(second, second, 1_000_000, 100, second, WebOrigins.NONE, quotaBytes, 128),
                 budget,
                 Timing.DEFAULT);
     }

@@ -20,18 +20,28 @@ import java.util.stream.Stream;
 public final class RealDisk implements Disk {
     private final Path folder;
 
-    private RealDisk(Path folder) {
+    /** The folder of the log's segments; {@link #folder} unless {@link SegmentFolder} has moved them. */
+    private final Path segments;
+
+    private RealDisk(Path folder, Path segments) {
         this.folder = folder;
+        this.segments = segments;
     }
 
     /** Opens this folder. Durably creates it if it does not exist. */
     public static RealDisk open(Path folder) throws IOException {
+        Path real = created(folder);
+        return new RealDisk(real, SegmentFolder.of(real));
+    }
+
+    /** Returns the real path of a folder. Durably creates it if it does not exist. */
+    static Path created(Path folder) throws IOException {
         Path absolute = folder.toAbsolutePath().normalize();
         if (Files.exists(absolute) && !Files.isDirectory(absolute)) {
             throw new IOException(absolute + " is not a folder. Name a folder, or a path that does not exist yet");
         }
         create(absolute);
-        return new RealDisk(absolute.toRealPath());
+        return absolute.toRealPath();
     }
 
     /**
@@ -62,8 +72,22 @@ public final class RealDisk implements Disk {
 
     @Override
     public List<String> list() throws IOException {
+        Stream<String> names = namesIn(folder).stream().filter(name -> !SegmentFolder.isRecord(name));
+        if (isSplit()) {
+            names = Stream.concat(
+                    names.filter(name -> !SegmentFolder.contains(name)),
+                    namesIn(segments).stream().filter(SegmentFolder::contains));
+        }
+        return names.sorted().toList();
+    }
+
+    private boolean isSplit() {
+        return !segments.equals(folder);
+    }
+
+    static List<String> namesIn(Path folder) throws IOException {
         try (Stream<Path> paths = Files.list(folder)) {
-            return paths.map(Path::getFileName).map(Path::toString).sorted().toList();
+            return paths.map(Path::getFileName).map(Path::toString).toList();
         } catch (IOException e) {
             throw failure("list", folder, e);
         }
@@ -157,9 +181,12 @@ public final class RealDisk implements Disk {
     @Override
     public void sync() throws IOException {
         syncFolder(folder);
+        if (isSplit()) {
+            syncFolder(segments);
+        }
     }
 
-    private static void syncFolder(Path folder) throws IOException {
+    static void syncFolder(Path folder) throws IOException {
         try {
             FolderSync.sync(folder);
         } catch (IOException e) {
@@ -169,7 +196,22 @@ public final class RealDisk implements Disk {
 
     @Override
     public Closeable lock(String name) throws IOException {
-        return FolderLock.take(located(name));
+        Closeable own = FolderLock.take(located(name));
+        if (!isSplit()) {
+            return own;
+        }
+        // A copy of this folder names the same segments.
+        try {
+            Closeable other = FolderLock.take(segments.resolve(name));
+            return () -> {
+                try (own) {
+                    other.close();
+                }
+            };
+        } catch (IOException e) {
+            own.close();
+            throw e;
+        }
     }
 
     @Override
@@ -180,7 +222,8 @@ public final class RealDisk implements Disk {
     /** {@inheritDoc} Does not use the table of mounts, because some containers cannot read it. */
     @Override
     public long usableBytes() {
-        return folder.toFile().getUsableSpace();
+        long usable = folder.toFile().getUsableSpace();
+        return isSplit() ? Math.min(usable, segments.toFile().getUsableSpace()) : usable;
     }
 
     @Override
@@ -198,7 +241,7 @@ public final class RealDisk implements Disk {
         if (!folder.equals(path.getParent())) {
             throw new IllegalArgumentException("'" + name + "' is not a file name without separators");
         }
-        return path;
+        return isSplit() && SegmentFolder.contains(name) ? segments.resolve(name) : path;
     }
 
     /** Returns an exception whose message contains the path, which the platform often omits. */

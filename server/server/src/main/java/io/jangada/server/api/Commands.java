@@ -31,6 +31,12 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Proposes the commands of clients: for keys, leases, locks, elections, users and roles. */
 final class Commands {
+    /** The largest command of a member without {@link ClusterFeature#LARGE_COMMANDS}. */
+    private static final int MAX_OLD_COMMAND_BYTES = 2 << 20;
+
+    /** The members of a new cluster need a moment to announce their features. */
+    private static final Duration FEATURE_TIMEOUT = Duration.ofSeconds(3);
+
     private final KeyValueStore store;
     private final AccessControl access;
     private final ClusterRequests<KvResponse> requests;
@@ -139,9 +145,17 @@ final class Commands {
             return CompletableFuture.failedFuture(new ServerException(error));
         }
         byte[] command = KvCommands.encode(request);
-        return command.length > maxRequestBytes
-                ? CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE))
-                : quota.propose(request, command, deadlineNanos, timer);
+        if (command.length > maxRequestBytes) {
+            return CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE));
+        }
+        if (command.length <= MAX_OLD_COMMAND_BYTES) {
+            return quota.propose(request, command, deadlineNanos, timer);
+        }
+        return features.await(ClusterFeature.LARGE_COMMANDS, FEATURE_TIMEOUT, timer)
+                .thenCompose(available -> available
+                        ? quota.propose(request, command, deadlineNanos, timer)
+                        : CompletableFuture.failedFuture(
+                                new ServerException(ServerError.OLD_MEMBERS_WITHOUT_LARGE_COMMANDS)));
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */

@@ -48,7 +48,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     /**
      * The limit for compares, reads and deletions of ranges in a transaction. Nesting would permit over 100,000, which
-     * no deadline can interrupt.
+     * no deadline can interrupt. A higher {@code max-txn-ops} raises it.
      */
     private static final int MAX_SCANS = 1_000;
 
@@ -166,12 +166,12 @@ final class KvService extends KVGrpc.KVImplBase {
         UnaryCall<TxnResponse> call = UnaryCall.begin("txn", observer, limits);
         call.step(() -> {
             io.jangada.kv.model.TxnRequest txn = RequestDecoder.txn(request);
-            if (TxnRequests.scans(txn) > MAX_SCANS) {
+            if (TxnRequests.scans(txn) > Math.max(MAX_SCANS, limits.maxTxnOps())) {
                 throw new KvException(KvError.TOO_MANY_OPS);
             }
             if (TxnRequests.isReadOnly(txn)) {
                 call.concerns(txn);
-                RequestRules.check(txn);
+                RequestRules.check(txn, limits.maxTxnOps());
                 read(
                         call,
                         TxnRequests.isSerializable(txn),
@@ -199,7 +199,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     /** Proposes a write. The data of its response is read after the command is applied. */
     private <T extends MessageLite> void write(UnaryCall<T> call, KvRequest request, Function<KvResponse, T> encode) {
-        RequestRules.check(request);
+        RequestRules.check(request, limits.maxTxnOps());
         if (!DeferredResponses.mayHaveData(request)) {
             replyAfter(call, propose(call, request), encode);
             return;

@@ -17,7 +17,9 @@ public enum ClusterFeature {
     /** The commands for users, roles and permissions. */
     USERS(2),
     /** Snapshots that consist of the files of the store, in which values are ordered by revision. */
-    SNAPSHOT_FILES(4);
+    SNAPSHOT_FILES(4),
+    /** Commands of more than 2 MiB. Older members reject them, and close the connection at a large one. */
+    LARGE_COMMANDS(5);
 
     private final int level;
 

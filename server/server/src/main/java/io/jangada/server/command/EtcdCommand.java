@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.OptionSpec;
         description = {
             "Runs a Jangada server with the flags of etcd, until SIGTERM or SIGINT.",
             "%nEach flag is also an environment variable (ETCD_DATA_DIR for --data-dir) and a key of the file in"
-                    + " --config-file. The other flags of etcd are accepted if they have no effect here.%n"
+                    + " --config-file. The log names the other flags of etcd that have no effect here.%n"
         })
 final class EtcdCommand implements Callable<Integer> {
     private final Map<String, String> environment;
@@ -58,6 +58,9 @@ final class EtcdCommand implements Callable<Integer> {
             others.remove(setting.key());
         }
         others.forEach(name -> addOption(line, name, "VALUE", "", true));
+        for (String name : EtcdSettings.knownNames()) {
+            addOption(line, EtcdFlags.EXPERIMENTAL + name, "VALUE", "", true);
+        }
         return line;
     }
 
@@ -67,7 +70,7 @@ final class EtcdCommand implements Callable<Integer> {
                 .paramLabel(label)
                 .description(description)
                 .hidden(hidden);
-        if (EtcdFlags.isSwitch(name)) {
+        if (EtcdSettings.isSwitch(EtcdFlags.currentName(name))) {
             option.arity("0..1").fallbackValue("true");
         }
         line.getCommandSpec().addOption(option.build());

@@ -1,137 +1,170 @@
 package io.jangada.server.command;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The flags of etcd 3.4 to 3.7 that are not settings of this server. A name that later becomes a setting can stay here:
- * the setting counts.
+ * The flags of etcd 3.4 to 3.7 that are not settings of this server. The table in docs/server/etcd-command.md lists the
+ * same rules.
  */
 final class EtcdFlags {
-    /** Flags that etcd has renamed, with their current names. */
-    private static final Map<String, String> RENAMED = Map.of(
-            "log-output", "log-outputs",
-            "experimental-watch-progress-notify-interval", "watch-progress-notify-interval",
-            "experimental-snapshot-catchup-entries", "snapshot-catchup-entries");
+    /** Many flags had this prefix in earlier versions of etcd. */
+    static final String EXPERIMENTAL = "experimental-";
 
-    /** Flags that are true if they have no value. */
-    private static final Set<String> SWITCHES = words("""
-            auto-tls client-cert-auth debug discovery-insecure-skip-tls-verify discovery-insecure-transport
-            enable-distributed-tracing enable-grpc-gateway enable-log-rotation enable-pprof enable-v2
-            experimental-compact-hash-check-enabled experimental-enable-distributed-tracing
-            experimental-enable-lease-checkpoint experimental-enable-lease-checkpoint-persist
-            experimental-initial-corrupt-check experimental-memory-mlock
-            experimental-peer-skip-client-san-verification experimental-stop-grpc-service-on-defrag
-            experimental-txn-mode-write-with-shared-buffer force-new-cluster initial-election-tick-advance
-            memory-mlock peer-auto-tls peer-client-cert-auth peer-skip-client-san-verification pre-vote
-            socket-reuse-address socket-reuse-port strict-reconfig-check unsafe-no-fsync
-            """);
+    private static final Map<String, String> RENAMED =
+            Map.of("log-output", "log-outputs", "snapshot-catch-up-entries", "snapshot-catchup-entries");
 
-    private static final Set<String> WITHOUT_EFFECT = words("""
-            auth-token-ttl backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost
-            bootstrap-defrag-threshold-megabytes client-cert-file client-key-file compact-hash-check-time
-            compaction-batch-limit
-            compaction-sleep-interval corrupt-check-time cors discovery-cacert discovery-cert discovery-dial-timeout
-            discovery-fallback discovery-keepalive-time discovery-keepalive-timeout discovery-key discovery-password
-            discovery-proxy discovery-request-timeout discovery-srv-name discovery-user disable-log-sampling
-            distributed-tracing-address distributed-tracing-instance-id distributed-tracing-sampling-rate
-            distributed-tracing-service-name downgrade-check-time experimental-backend-bbolt-freelist-type
-            experimental-bootstrap-defrag-threshold-megabytes experimental-compact-hash-check-time
-            experimental-compaction-batch-limit experimental-compaction-sleep-interval
-            experimental-corrupt-check-time experimental-distributed-tracing-address
-            experimental-distributed-tracing-instance-id experimental-distributed-tracing-sampling-rate
-            experimental-distributed-tracing-service-name experimental-downgrade-check-time experimental-max-learners
-            experimental-warning-apply-duration experimental-warning-unary-request-duration feature-gates
-            grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout log-format log-level log-output
-            log-outputs log-package-levels log-rotation-config-json logger max-concurrent-streams max-learners max-wals
-            metrics proxy-dial-timeout proxy-failure-wait proxy-read-timeout proxy-refresh-interval
-            proxy-write-timeout quota-backend-bytes raft-read-timeout raft-write-timeout self-signed-cert-validity
-            v2-deprecation warning-apply-duration warning-unary-request-duration
-            """);
+    /** The flags that {@link EtcdSettings} converts to other settings, unless their value means the default. */
+    static final Rule CONVERTED = ignored("this value is the default", "debug? logger warning-unary-request-duration");
+
+    private static final String SWITCH_MARK = "?";
 
     /**
-     * Flags that request a feature which this server does not have.
+     * The treatment of some flags.
      *
-     * @param harmless a pattern for values that do not request it, in addition to {@code false} for a switch
+     * @param reason why the flags have no effect, or why they are rejected and what to do
+     * @param harmless the only value that is not rejected; null if all values are accepted
+     * @param flags the names, separated by spaces. A name that ends with '?' is a switch, which needs no value
      */
-    private record Missing(Set<String> names, String harmless, String reason) {}
+    record Rule(String reason, @Nullable String harmless, String flags) {
+        boolean rejects(String value) {
+            return harmless != null
+                    && !value.equals(harmless)
+                    && !(harmless.equals("false") && value.matches("0|[fF]|False|FALSE"));
+        }
+    }
 
-    private static final List<Missing> MISSING = List.of(
-            new Missing(
-                    words("client-cert-allowed-cn client-cert-allowed-hostname"),
+    private static final List<Rule> RULES = List.of(
+            CONVERTED,
+            ignored("the store is RocksDB, which needs no such tuning", """
+                    backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
+                    bootstrap-defrag-threshold-megabytes compaction-batch-limit compaction-sleep-interval
+                    memory-mlock? stop-grpc-service-on-defrag? txn-mode-write-with-shared-buffer?
+                    """),
+            ignored("the members always compare their stores", """
+                    compact-hash-check-enabled? compact-hash-check-time corrupt-check-time initial-corrupt-check?
+                    """),
+            ignored(
+                    "every member tracks the remaining time of leases",
+                    "enable-lease-checkpoint? enable-lease-checkpoint-persist?"),
+            ignored("this server has no feature gates", "feature-gates"),
+            ignored(
+                    "the server always uses pre-votes, checks changes of members and syncs the log",
+                    "pre-vote? strict-reconfig-check? unsafe-no-fsync?"),
+            ignored("only --election-timeout determines when an election starts", "initial-election-tick-advance?"),
+            ignored("snapshots determine how much of the log is kept", "max-wals"),
+            ignored("this server has no setting for the number of learners", "max-learners"),
+            ignored("the server detects dead connections with fixed times", """
+                    grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout raft-read-timeout
+                    raft-write-timeout
+                    """),
+            ignored(
+                    "the server can listen again at once after a restart, and never shares a port",
+                    "socket-reuse-address? socket-reuse-port?"),
+            ignored("the JSON API is always on, with the same TLS settings and users as gRPC", "enable-grpc-gateway?"),
+            ignored("the server needs no client certificate for its own JSON API", "client-cert-file client-key-file"),
+            ignored(
+                    "a member's certificate must match its peer URL, not the source address of a connection",
+                    "peer-skip-client-san-verification?"),
+            ignored("each start creates a new automatic certificate", "self-signed-cert-validity"),
+            ignored("the cost of password hashes is fixed", "bcrypt-cost"),
+            ignored("the set of metrics is fixed", "metrics"),
+            ignored("--slow-request sets which requests are logged", "warning-apply-duration"),
+            ignored("it concerns the Go libraries of etcd", """
+                    disable-log-sampling? enable-pprof? grpc-additional-server-options log-package-levels
+                    """),
+            ignored("this server does not rotate its log", "enable-log-rotation? log-rotation-config-json"),
+            ignored("this server sends no traces", """
+                    enable-distributed-tracing? distributed-tracing-address distributed-tracing-instance-id
+                    distributed-tracing-sampling-rate distributed-tracing-service-name
+                    """),
+            ignored(
+                    "it concerns other versions of etcd",
+                    "downgrade-check-time next-cluster-version-compatible? v2-deprecation"),
+            ignored("it matters only with discovery", """
+                    discovery-cacert discovery-cert discovery-dial-timeout discovery-fallback
+                    discovery-insecure-skip-tls-verify? discovery-insecure-transport? discovery-keepalive-time
+                    discovery-keepalive-timeout discovery-key discovery-password discovery-proxy
+                    discovery-request-timeout discovery-srv-name discovery-user
+                    """),
+            ignored("it matters only for a proxy", """
+                    proxy-dial-timeout proxy-failure-wait proxy-read-timeout proxy-refresh-interval
+                    proxy-write-timeout
+                    """),
+            ignored("etcd ignores it too", """
+                    cluster-active-size? cluster-remove-delay? cluster-sync-interval? force? max-result-buffer?
+                    max-retry-attempts? peer-election-timeout? peer-heartbeat-interval? retry-interval? snapshot?
+                    test.coverprofile? test.outputdir? v? vv?
+                    """),
+            new Rule(
+                    "members use the same certificate as client and server. Remove it and use --peer-cert-file",
                     "",
-                    "this server does not check the names in client certificates. Remove it"),
-            new Missing(
-                    words("peer-cert-allowed-cn peer-cert-allowed-hostname"),
-                    "",
-                    "the certificate of a member must always be valid for the host of its peer URL. Remove it"),
-            new Missing(
-                    words("peer-client-cert-file peer-client-key-file"),
-                    "",
-                    "members use the same certificate as client and server. Remove it and use --peer-cert-file"),
-            new Missing(
-                    words("enable-v2 experimental-enable-v2v3"),
+                    "peer-client-cert-file peer-client-key-file"),
+            new Rule(
+                    "this server does not have the v2 API of etcd. Remove it and use clients for the v3 API",
                     "false",
-                    "this server does not have the v2 API of etcd. Remove it and use clients for the v3 API"),
-            new Missing(
-                    words("discovery discovery-endpoints discovery-srv discovery-token"),
+                    "enable-v2? enable-v2v3"),
+            new Rule(
+                    "this server does not support discovery. List the members in --initial-cluster",
                     "",
-                    "this server does not support discovery. List the members in --initial-cluster"),
-            new Missing(words("proxy"), "off", "this server is not a proxy. Remove it"),
-            new Missing(
-                    words("host-whitelist"),
-                    "\\*",
-                    "this server does not check host names. Remove it and restrict the access to the client port"),
-            new Missing(words("wal-dir"), "", "the log is always in the data folder. Remove it and use --data-dir"),
-            new Missing(
-                    words("max-txn-ops"),
-                    "\\d{1,2}|1[01]\\d|12[0-8]",
-                    "a transaction has at most 128 operations. Remove it"),
-            new Missing(
-                    words("force-new-cluster"),
-                    "",
-                    "to continue after a lost majority, remove it and use 'jangada recover'"));
+                    "discovery discovery-endpoints discovery-srv discovery-token"),
+            new Rule("this server is not a proxy. Remove it and connect the clients to the members", "off", "proxy"),
+            new Rule(
+                    "this server does not check host names. Remove it and restrict the access to the client port",
+                    "*",
+                    "host-whitelist"),
+            new Rule(
+                    "to continue after a lost majority, remove it and use 'jangada recover'",
+                    "false",
+                    "force-new-cluster?"),
+            new Rule("this command reads the file in --config-file. Use that flag", "", "config"));
+
+    private static final Map<String, Rule> BY_NAME = new TreeMap<>();
+    private static final Set<String> SWITCHES = new TreeSet<>();
+
+    static {
+        for (Rule rule : RULES) {
+            for (String flag : rule.flags().strip().split("\\s+", -1)) {
+                String name = flag.replace(SWITCH_MARK, "");
+                BY_NAME.put(name, rule);
+                if (flag.endsWith(SWITCH_MARK)) {
+                    SWITCHES.add(name);
+                }
+            }
+        }
+    }
 
     private EtcdFlags() {}
 
-    private static Set<String> words(String text) {
-        return Arrays.stream(text.strip().split("\\s+", -1)).collect(Collectors.toUnmodifiableSet());
+    private static Rule ignored(String reason, String flags) {
+        return new Rule(reason, null, flags);
     }
 
     /** Returns the names of all these flags, without dashes. */
     static Set<String> names() {
-        return Stream.of(
-                        RENAMED.keySet().stream(),
-                        SWITCHES.stream(),
-                        WITHOUT_EFFECT.stream(),
-                        MISSING.stream().flatMap(missing -> missing.names().stream()))
-                .flatMap(names -> names)
-                .collect(Collectors.toSet());
+        Set<String> names = new TreeSet<>(BY_NAME.keySet());
+        names.addAll(RENAMED.keySet());
+        return names;
     }
 
-    /** Returns whether the flag needs no value. */
+    /** Returns whether the flag with this current name needs no value. */
     static boolean isSwitch(String name) {
         return SWITCHES.contains(name);
     }
 
-    /** Returns the current name of a flag. */
+    /** Returns the current name of a flag or of a key in etcd's file. */
     static String currentName(String name) {
-        return RENAMED.getOrDefault(name, name);
+        String stable = name.startsWith(EXPERIMENTAL) ? name.substring(EXPERIMENTAL.length()) : name;
+        return RENAMED.getOrDefault(stable, stable);
     }
 
-    /** Returns why the value cannot be used and what to do, or empty if the flag has no effect. */
-    static Optional<String> missingFeature(String name, String value) {
-        if (isSwitch(name) && value.matches("0|[fF]|false|False|FALSE")) {
-            return Optional.empty();
-        }
-        return MISSING.stream()
-                .filter(missing -> missing.names().contains(name) && !value.matches(missing.harmless()))
-                .map(Missing::reason)
-                .findFirst();
+    /** Returns the rule for the flag with this current name. */
+    static Optional<Rule> rule(String name) {
+        return Optional.ofNullable(BY_NAME.get(name));
     }
 }

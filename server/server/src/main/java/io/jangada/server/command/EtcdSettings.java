@@ -10,6 +10,7 @@ import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.server.config.YamlEntry;
 import io.jangada.server.config.YamlFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +31,26 @@ final class EtcdSettings {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdSettings.class);
     private static final String PREFIX = "ETCD_";
 
-    /** Sections of the file, and the start of the flags that have the same names as their keys. */
-    private static final Map<String, String> SECTIONS =
-            Map.of("client-transport-security", "", "peer-transport-security", "peer-");
+    /** The setting initial-cluster of etcd's sample files. With another name, etcd ignores it. */
+    private static final String DEFAULT_CLUSTER = "default=http://localhost:2380";
+
+    /** The settings for which 0 means the default or no limit in etcd, and is invalid in this server. */
+    private static final Set<Setting> ZERO_IS_DEFAULT = Set.of(
+            Setting.SNAPSHOT_COUNT,
+            Setting.MAX_SNAPSHOTS,
+            Setting.MAX_TXN_OPS,
+            Setting.MAX_REQUEST_BYTES,
+            Setting.AUTH_TOKEN_TTL,
+            Setting.WATCH_PROGRESS_NOTIFY_INTERVAL);
 
     private final Settings settings = new Settings();
-    private final List<String> withoutEffect = new ArrayList<>();
+    private final List<Other> others = new ArrayList<>();
+
+    /** The lines that wait until the log is configured. */
+    private final List<Runnable> logLines = new ArrayList<>();
+
+    /** A flag of etcd that is not a setting of this server. */
+    private record Other(String name, String value, String place, EtcdFlags.Rule rule) {}
 
     private EtcdSettings() {}
 
@@ -68,12 +82,51 @@ final class EtcdSettings {
         return given.finish();
     }
 
+    /** Returns the names of all flags, without the prefix of experimental ones. */
+    static Set<String> knownNames() {
+        Set<String> known = EtcdFlags.names();
+        known.addAll(Setting.keys());
+        return known;
+    }
+
+    /** Returns whether the flag with this current name needs no value. */
+    static boolean isSwitch(String name) {
+        return Setting.ofKey(name).map(Setting::isSwitch).orElse(EtcdFlags.isSwitch(name));
+    }
+
     private ServerConfig finish() {
-        if (!withoutEffect.isEmpty()) {
-            LOG.info("these settings of etcd have no effect here: {}", String.join(", ", withoutEffect));
-        }
         addDefault(Setting.DATA_DIR, value(Setting.NAME) + ".etcd");
-        return ConfigReader.read(null, settings, Map.of());
+        if (settings.get(Setting.HEARTBEAT_INTERVAL).isPresent()) {
+            // The interval was chosen for the default timeout of etcd.
+            addDefault(Setting.ELECTION_TIMEOUT, "1000");
+        }
+        if (value(Setting.INITIAL_CLUSTER).equals(DEFAULT_CLUSTER)
+                && !value(Setting.NAME).equals("default")) {
+            settings.remove(Setting.INITIAL_CLUSTER);
+        }
+        ServerConfig config = ConfigReader.read(null, settings, Map.of());
+        boolean restart = Files.exists(config.dataDir().resolve(ServerConfig.IDENTITY_FILE));
+        others.forEach(other -> judge(other, restart));
+        logLines.forEach(Runnable::run);
+        return config;
+    }
+
+    private void judge(Other other, boolean restart) {
+        EtcdFlags.Rule rule = other.rule();
+        String reason = rule.harmless() == null ? rule.reason() : "this server always behaves like that";
+        if (rule.rejects(other.value())) {
+            if (!restart || !other.name().startsWith("discovery")) {
+                throw new ConfigException(other.place() + ": " + other.name() + " '" + other.value()
+                        + "' cannot be used: " + rule.reason());
+            }
+            reason = "it counts only at the first start";
+        }
+        logIgnored(other.name(), other.place(), reason);
+    }
+
+    private void logIgnored(String name, String place, String reason) {
+        // The log drops repetitions of a format, so each setting has its own.
+        logLines.add(() -> LOG.info(name + " ({}) has no effect: {}", place, reason));
     }
 
     private String value(Setting setting) {
@@ -88,6 +141,8 @@ final class EtcdSettings {
     }
 
     private void addVariables(Map<String, String> flags, Map<String, String> environment) {
+        Set<String> known = knownNames();
+        List<String> unknown = new ArrayList<>();
         new TreeMap<>(environment).forEach((variable, value) -> {
             if (variable.startsWith(PREFIX) && !value.isEmpty()) {
                 String name = variable.substring(PREFIX.length())
@@ -97,9 +152,21 @@ final class EtcdSettings {
                     throw new ConfigException("both the flag --" + name + " and the environment variable " + variable
                             + " are set. Remove one of them");
                 }
-                add(name, value, "environment variable " + variable);
+                // Images use ETCD_CONFIG for their own scripts.
+                if (known.contains(EtcdFlags.currentName(name)) && !name.equals("config")) {
+                    add(name, value, "environment variable " + variable);
+                } else {
+                    unknown.add(variable
+                            + NearestName.ofVariable(name, known)
+                                    .map(near -> " (did you mean " + PREFIX + near + "?)")
+                                    .orElse(""));
+                }
             }
         });
+        if (!unknown.isEmpty()) {
+            logLines.add(() ->
+                    LOG.warn("ignoring environment variables that are not settings: {}", String.join(", ", unknown)));
+        }
     }
 
     private static String variable(String name) {
@@ -109,31 +176,51 @@ final class EtcdSettings {
     private void addFile(Path path) {
         Map<String, YamlEntry> seen = new HashMap<>();
         for (YamlEntry entry : new YamlFile(path, "--" + CONFIG_FILE).entries()) {
-            String prefix = SECTIONS.get(entry.key());
-            if (prefix == null) {
-                addEntry(entry.key(), entry, seen);
-            } else {
-                entry.section().forEach(inner -> addEntry(flagOf(prefix, inner.key()), inner, seen));
+            switch (entry.key()) {
+                case "client-transport-security" ->
+                    entry.section().forEach(inner -> addEntry(clientFlag(inner.key()), inner, seen));
+                case "peer-transport-security" ->
+                    entry.section().forEach(inner -> addEntry(peerFlag(inner.key()), inner, seen));
+                case "socket-options" ->
+                    entry.section().forEach(inner -> addEntry("socket-" + inner.key(), inner, seen));
+                case "discovery-config" -> entry.section().forEach(inner -> addDiscovery(inner, seen));
+                default -> addEntry(entry.key(), entry, seen);
             }
         }
     }
 
-    /** Returns the flag for a key of a section. */
-    private static String flagOf(String prefix, String key) {
-        return key.startsWith("allowed-") ? (prefix.isEmpty() ? "client-" : prefix) + "cert-" + key : prefix + key;
+    private static String clientFlag(String key) {
+        if (key.equals("skip-client-san-verification")) {
+            // Etcd has this key in both sections, but uses it only for peers.
+            return peerFlag(key);
+        }
+        return key.startsWith("allowed-") ? "client-cert-" + key : key;
+    }
+
+    private static String peerFlag(String key) {
+        return key.startsWith("allowed-") ? "peer-cert-" + key : "peer-" + key;
+    }
+
+    /** Adds the keys that enable discovery. The others have no effect without them. */
+    private void addDiscovery(YamlEntry entry, Map<String, YamlEntry> seen) {
+        switch (entry.key()) {
+            case "client" -> entry.section().forEach(inner -> addDiscovery(inner, seen));
+            case "token", "endpoints" -> addEntry("discovery-" + entry.key(), entry, seen);
+            default -> logIgnored("a key of discovery-config", entry.place(), "it matters only with discovery");
+        }
     }
 
     private void addEntry(String name, YamlEntry entry, Map<String, YamlEntry> seen) {
         String currentName = EtcdFlags.currentName(name);
         Optional<Setting> setting = Setting.ofKey(currentName);
-        if (setting.isEmpty() && !EtcdFlags.names().contains(name)) {
+        if (setting.isEmpty() && EtcdFlags.rule(currentName).isEmpty()) {
             throw unknownKey(name, entry);
         }
         Optional<String> value = setting.isPresent()
                 ? entry.valueOf(setting.get())
-                : EtcdFlags.isSwitch(name) ? entry.switchValue() : entry.text();
-        if (value.isPresent()) {
-            YamlEntry first = seen.putIfAbsent(currentName, entry);
+                : EtcdFlags.isSwitch(currentName) ? entry.switchValue() : entry.text();
+        if (value.isPresent() && !meansDefault(currentName, value.get(), entry.place())) {
+            YamlEntry first = setting.isPresent() ? seen.putIfAbsent(currentName, entry) : null;
             if (first != null && !first.text().equals(entry.text())) {
                 throw YamlFile.setTwice(currentName, first, entry);
             }
@@ -142,11 +229,10 @@ final class EtcdSettings {
     }
 
     private static ConfigException unknownKey(String name, YamlEntry entry) {
-        Set<String> known = new TreeSet<>(EtcdFlags.names());
-        known.addAll(Setting.keys());
-        known.addAll(SECTIONS.keySet());
+        Set<String> known = knownNames();
+        known.addAll(List.of("client-transport-security", "peer-transport-security", "socket-options"));
         return new ConfigException(entry.place() + ": unknown key '" + name + "'" + OddCharacter.hint(name)
-                + NearestName.of(name, known)
+                + NearestName.of(EtcdFlags.currentName(name), known)
                         .map(near -> "; did you mean '" + near + "'?")
                         .orElse(""));
     }
@@ -158,7 +244,7 @@ final class EtcdSettings {
             addDefault(Setting.LOG_LEVEL, "debug");
         } else if (name.equals("logger") && value.equals("zap")) {
             addDefault(Setting.LOG_FORMAT, "json");
-        } else if (name.endsWith("warning-unary-request-duration") && !value.matches("0s?")) {
+        } else if (name.equals("warning-unary-request-duration") && !value.matches("0s?")) {
             addDefault(Setting.SLOW_REQUEST, LogSettings.slowRequestMillis(name, given));
         } else {
             return false;
@@ -166,22 +252,31 @@ final class EtcdSettings {
         return true;
     }
 
-    /** Adds a value. An empty value means the default, as in etcd. */
-    private void add(String name, String value, String place) {
-        if (value.isBlank()) {
+    /** Returns whether the value stands for the default, as an empty one does in etcd. */
+    private boolean meansDefault(String name, String value, String place) {
+        Optional<Setting> setting = Setting.ofKey(name).filter(ZERO_IS_DEFAULT::contains);
+        if (setting.isPresent() && value.matches("0(ns|s|m)?")) {
+            logIgnored(name, place, "0 means the default, " + setting.get().defaultText());
+            return true;
+        }
+        return value.isBlank();
+    }
+
+    private void add(String givenName, String value, String place) {
+        String name = EtcdFlags.currentName(givenName);
+        if (meansDefault(name, value, place)) {
             return;
         }
-        Optional<Setting> setting = Setting.ofKey(EtcdFlags.currentName(name));
-        if (setting.isPresent()) {
+        Optional<Setting> setting = Setting.ofKey(name);
+        if (setting.isEmpty()) {
+            if (!addLogFlag(name, new Settings.Given(value, place))) {
+                EtcdFlags.rule(name).ifPresent(rule -> others.add(new Other(name, value, place, rule)));
+            }
+        } else if (setting.get() == Setting.SNAPSHOT_COUNT && value.matches("[1-9]")) {
+            logLines.add(() -> LOG.info("snapshot-count ({}) is raised to the minimum, 10", place));
+            settings.put(Setting.SNAPSHOT_COUNT, "10", place);
+        } else {
             settings.put(setting.get(), value, place);
-            return;
         }
-        if (addLogFlag(name, new Settings.Given(value, place))) {
-            return;
-        }
-        EtcdFlags.missingFeature(name, value).ifPresent(reason -> {
-            throw new ConfigException(place + ": " + name + " '" + value + "' cannot be used: " + reason);
-        });
-        withoutEffect.add(place.startsWith("environment") ? variable(name) : "--" + name);
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.server.command;
 
 import io.jangada.server.JangadaServer;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.EnvironmentSource;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
@@ -65,6 +66,7 @@ public final class ServerCommand implements Callable<Integer> {
         return exit.run(() -> {
             Settings settings = ConfigReader.merge(file, SettingFlags.of(spec.commandLine()), System.getenv());
             ProcessLog.configure(LogSettings.of(settings));
+            EnvironmentSource.logIgnored(System.getenv());
             ServerConfig config = ConfigReader.read(null, settings, Map.of());
             if (exitWithParent) {
                 exit.requestAtEndOfInput();

@@ -1,6 +1,5 @@
 package io.jangada.server.config;
 
-import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
 import java.math.BigDecimal;
 import java.nio.charset.Charset;
@@ -86,13 +85,15 @@ public final class ConfigReader {
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 timing(),
                 limits(),
-                new SecuritySettings(tls.clients(listeners), tls.peers(listenPeers, advertisedPeer), tokens()),
+                new SecuritySettings(
+                        tls.clients(listeners), tls.peers(listenPeers, advertisedPeer), tls.allowedPeers(), tokens()),
                 new StorageSettings(
                         number(Setting.SNAPSHOT_COUNT, 10, 1_000_000_000),
                         number(Setting.SNAPSHOT_BYTES, 1 << 10, 1L << 40),
                         number(Setting.SNAPSHOT_CATCHUP_ENTRIES, 0, 1_000_000_000),
                         (int) number(Setting.MAX_SNAPSHOTS, 1, 1_000),
-                        number(Setting.DISK_RESERVE, 0, 1L << 50)),
+                        number(Setting.DISK_RESERVE, 0, 1L << 50),
+                        walDir(dataDir)),
                 history());
     }
 
@@ -107,6 +108,20 @@ public final class ConfigReader {
             LOG.warn("ignoring a setting that counts only at the first start: {}", e.getMessage());
             return byDefault.get();
         }
+    }
+
+    private @Nullable Path walDir(Path dataDir) {
+        if (!given(Setting.WAL_DIR)) {
+            return null;
+        }
+        Path folder = parse(Setting.WAL_DIR, text(Setting.WAL_DIR), this::path)
+                .toAbsolutePath()
+                .normalize();
+        Path data = dataDir.toAbsolutePath().normalize();
+        if (folder.startsWith(data.resolve("raft")) || folder.startsWith(data.resolve("kv"))) {
+            throw invalid(Setting.WAL_DIR, "the server uses this part of the data folder. Choose another folder");
+        }
+        return folder;
     }
 
     private ClientListeners listeners() {
@@ -203,15 +218,16 @@ public final class ConfigReader {
         return new ServerLimits(
                 Duration.ofMillis(number(Setting.REQUEST_TIMEOUT, 1, 3_600_000)),
                 Duration.ofMillis(number(Setting.SLOW_REQUEST, 0, 3_600_000)),
-                (int) number(Setting.MAX_REQUEST_BYTES, 1_024, Limits.DEFAULT.maxCommandBytes()),
+                (int) number(Setting.MAX_REQUEST_BYTES, 1_024, ServerLimits.MAX_REQUEST_BYTES),
                 (int) number(Setting.MAX_PENDING_REQUESTS, 1, 1_000_000),
                 parse(
                         Setting.WATCH_PROGRESS_NOTIFY_INTERVAL,
                         text(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL),
                         GoDuration::parse),
                 given(Setting.CORS) ? parse(Setting.CORS, text(Setting.CORS), WebOrigins::parse) : WebOrigins.NONE,
-                // In etcd, -1 disables the quota.
-                Math.max(0, number(Setting.QUOTA_BACKEND_BYTES, -1, 1L << 50)));
+                // In etcd, a negative number disables the quota.
+                Math.max(0, number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE)),
+                (int) number(Setting.MAX_TXN_OPS, 1, Integer.MAX_VALUE));
     }
 
     boolean given(Setting setting) {
@@ -238,10 +254,13 @@ public final class ConfigReader {
     }
 
     /**
-     * Also accepts the forms that YAML and templates produce: 10_000, 10000.0 and 1e+04. Rejects 10.000, whose point
-     * may separate thousands.
+     * Also accepts the forms that YAML and templates produce: 10_000, 10000.0, 1e+04 and 0x2710. Rejects 10.000, whose
+     * point may separate thousands.
      */
-    private static long wholeNumber(String text) {
+    static long wholeNumber(String text) {
+        if (text.matches("0x\\p{XDigit}+")) {
+            return Long.decode(text);
+        }
         if (text.matches("\\d{1,19}(\\.0|(\\.\\d{1,19})?[eE]\\+?\\d{1,2})")) {
             return new BigDecimal(text).longValueExact();
         }

@@ -1,19 +1,22 @@
 package io.jangada.server.config;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads settings from environment variables that start with {@code JANGADA_}.
  *
  * <p>Kubernetes and Docker describe each service in variables that start with its name. The variables of a service
- * called {@code jangada} or {@code jangada-…} are ignored.
+ * called {@code jangada} or {@code jangada-…} are ignored. So are other unknown variables, which images set, unless
+ * they resemble a setting.
  */
 public final class EnvironmentSource {
+    private static final Logger LOG = LoggerFactory.getLogger(EnvironmentSource.class);
     private static final String PREFIX = "JANGADA_";
 
     /** Variables of the start script and of the client commands. */
@@ -41,10 +44,14 @@ public final class EnvironmentSource {
         Settings settings = new Settings();
         for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
             String name = variable.getKey();
-            if (!name.startsWith(PREFIX) || OTHERS.contains(name) || describesService(name, variable.getValue())) {
+            if (!isForServer(name, variable.getValue())) {
                 continue;
             }
-            Setting setting = Setting.ofVariable(name).orElseThrow(() -> unknown(name));
+            Setting setting = Setting.ofVariable(name).orElse(null);
+            if (setting == null) {
+                requireNoMisspelling(name);
+                continue;
+            }
             if (variable.getValue().isBlank()) {
                 throw new ConfigException(
                         "the environment variable " + name + " is empty. Set a value, or unset the variable");
@@ -52,6 +59,23 @@ public final class EnvironmentSource {
             settings.put(setting, variable.getValue(), "environment variable " + name);
         }
         return settings;
+    }
+
+    /** Logs the unknown variables that have no effect. */
+    public static void logIgnored(Map<String, String> environment) {
+        List<String> ignored = environment.entrySet().stream()
+                .filter(variable ->
+                        isForServer(variable.getKey(), variable.getValue()) && !isSetting(variable.getKey()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        if (!ignored.isEmpty()) {
+            LOG.info("ignoring environment variables that are not settings: {}", String.join(", ", ignored));
+        }
+    }
+
+    private static boolean isForServer(String name, String value) {
+        return name.startsWith(PREFIX) && !OTHERS.contains(name) && !describesService(name, value);
     }
 
     private static boolean describesService(String name, String value) {
@@ -64,13 +88,10 @@ public final class EnvironmentSource {
         return Setting.ofVariable(variable).isPresent();
     }
 
-    private static ConfigException unknown(String name) {
-        List<String> known =
-                Arrays.stream(Setting.values()).map(Setting::variable).toList();
-        String hint = NearestName.of(name, known)
-                .map(near -> "; did you mean " + near + "?")
-                .orElse(";");
-        return new ConfigException(
-                "unknown environment variable " + name + hint + " Known variables: " + String.join(", ", known));
+    private static void requireNoMisspelling(String name) {
+        NearestName.ofVariable(name.substring(PREFIX.length()), Setting.keys()).ifPresent(near -> {
+            throw new ConfigException("unknown environment variable " + name + "; did you mean " + PREFIX + near
+                    + "? Correct it, or unset it");
+        });
     }
 }

@@ -18,7 +18,7 @@ public record HistoryLimit(Duration time, long revisions) {
      * @throws IllegalArgumentException if the text is neither
      */
     static HistoryLimit ofTime(String text) {
-        if (text.matches("0+(ms|s|m|h)?")) {
+        if (text.matches("(0+(ms|s|m|h)?){1,3}")) {
             return NONE;
         }
         if (text.matches("\\d+")) {
@@ -33,10 +33,15 @@ public record HistoryLimit(Duration time, long revisions) {
      * @throws IllegalArgumentException if the text is not such a number
      */
     static HistoryLimit ofRevisions(String text) {
-        if (!text.matches("\\d{1,18}")) {
-            throw new IllegalArgumentException(
-                    "with --auto-compaction-mode revision, it must be a number of revisions such as 10000");
+        String expected = "with --auto-compaction-mode revision, it must be a number of revisions such as 10000";
+        try {
+            long revisions = ConfigReader.wholeNumber(text);
+            if (revisions < 0) {
+                throw new IllegalArgumentException(expected);
+            }
+            return new HistoryLimit(Duration.ZERO, revisions);
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw new IllegalArgumentException(expected, e);
         }
-        return new HistoryLimit(Duration.ZERO, Long.parseLong(text));
     }
 }

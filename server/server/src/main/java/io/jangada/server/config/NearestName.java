@@ -29,6 +29,21 @@ public final class NearestName {
                 length -> Math.min(2, length / 3));
     }
 
+    /**
+     * Returns the variable of the key that an unknown variable probably means, both without their prefix. The variable
+     * can be misspelled, or lack the last word of a long key, as {@code TRUSTED_CA} does.
+     */
+    public static Optional<String> ofVariable(String given, Collection<String> keys) {
+        String key = given.toLowerCase(Locale.ROOT).replace('_', '-');
+        return ofMisspelling(key, keys)
+                .or(() -> nearest(key, keys, UnaryOperator.identity(), length -> length / 5))
+                .or(() -> keys.stream()
+                        .filter(known ->
+                                key.contains("-") && known.lastIndexOf('-') == key.length() && known.startsWith(key))
+                        .findFirst())
+                .map(near -> near.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
     private static Optional<String> nearest(
             String given, Collection<String> known, UnaryOperator<String> normal, IntUnaryOperator maxEdits) {
         String from = normal.apply(given);

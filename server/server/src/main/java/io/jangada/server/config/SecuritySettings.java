@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clients how connections of clients use TLS
  * @param peers how connections to other members use TLS; null if they do not
+ * @param allowedPeers the names of which the certificate of another member must have one
  * @param tokens the tokens with which users identify
  */
 public record SecuritySettings(
-        TlsSettings clients, @Nullable PeerTlsSettings peers, TokenSettings tokens) {}
+        TlsSettings clients, @Nullable PeerTlsSettings peers, AllowedNames allowedPeers, TokenSettings tokens) {}

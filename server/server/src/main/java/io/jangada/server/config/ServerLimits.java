@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param watchProgressInterval the time after which an idle watch reports its progress, if its client requested that
  * @param webOrigins the web pages whose requests are accepted
  * @param quotaBytes the size of the store above which the cluster rejects puts; 0 without a quota
+ * @param maxTxnOps the maximum number of comparisons of a transaction, and of operations in each branch
  */
 public record ServerLimits(
         Duration requestTimeout,
@@ -20,4 +21,8 @@ public record ServerLimits(
         int maxPendingRequests,
         Duration watchProgressInterval,
         WebOrigins webOrigins,
-        long quotaBytes) {}
+        long quotaBytes,
+        int maxTxnOps) {
+    /** The highest value of {@link #maxRequestBytes}. */
+    public static final int MAX_REQUEST_BYTES = 32 << 20;
+}

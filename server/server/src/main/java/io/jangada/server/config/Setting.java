@@ -13,6 +13,7 @@ import java.util.Optional;
 public enum Setting {
     NAME("name", "NAME", "default", "Permanent, unique name of this member."),
     DATA_DIR("data-dir", "FOLDER", "<name>.jangada", "Folder of the log and the store; each member needs its own."),
+    WAL_DIR("wal-dir", "FOLDER", "the data folder", "Folder for the log, such as one on a faster disk."),
     LISTEN_CLIENT_URLS(
             "listen-client-urls", "URLS", "http://127.0.0.1:2379", "Addresses for clients, separated by commas."),
     LISTEN_CLIENT_HTTP_URLS(
@@ -51,7 +52,8 @@ public enum Setting {
     LOG_FORMAT("log-format", "text|json", "text", "Format of the log's lines."),
     LOG_OUTPUTS(
             "log-outputs", "TARGETS", "stderr", "Where the log goes: stderr, stdout or files, separated by commas."),
-    MAX_REQUEST_BYTES("max-request-bytes", "BYTES", "1572864", "Maximum size of a request."),
+    MAX_REQUEST_BYTES("max-request-bytes", "BYTES", "1572864", "Maximum size of a request; at most 32 MiB."),
+    MAX_TXN_OPS("max-txn-ops", "COUNT", "128", "Comparisons of a transaction, and operations in each of its branches."),
     MAX_PENDING_REQUESTS("max-pending-requests", "COUNT", "20000", "Requests in progress before more are rejected."),
     MAX_CONCURRENT_STREAMS(
             "max-concurrent-streams", "COUNT", "20000", "Calls of one connection at the same time; at most 20000."),
@@ -75,6 +77,12 @@ public enum Setting {
             "none",
             "Authorities (PEM) of client certificates. If set, clients need a certificate."),
     CLIENT_CERT_AUTH("client-cert-auth", "true|false", "false", "Whether client certificates name users."),
+    CLIENT_CERT_ALLOWED_CN("client-cert-allowed-cn", "NAMES", "any", "Allowed common names of client certificates."),
+    CLIENT_CERT_ALLOWED_HOSTNAME(
+            "client-cert-allowed-hostname",
+            "NAMES",
+            "any",
+            "Hosts, for one of which client certificates must be valid."),
     CLIENT_CRL_FILE("client-crl-file", "FILE", "none", "Revocation lists for client certificates."),
     AUTO_TLS(
             "auto-tls",
@@ -108,6 +116,12 @@ public enum Setting {
             "true|false",
             "true",
             "Members always need a certificate of --peer-trusted-ca-file, so this has no further effect."),
+    PEER_CERT_ALLOWED_CN("peer-cert-allowed-cn", "NAMES", "any", "Allowed common names of the members' certificates."),
+    PEER_CERT_ALLOWED_HOSTNAME(
+            "peer-cert-allowed-hostname",
+            "NAMES",
+            "any",
+            "Hosts, for one of which the members' certificates must be valid."),
     PEER_CRL_FILE("peer-crl-file", "FILE", "none", "Revoked certificates of members (PEM or DER)."),
     PEER_AUTO_TLS(
             "peer-auto-tls",
@@ -196,7 +210,7 @@ public enum Setting {
                 || this == LISTEN_CLIENT_HTTP_URLS
                 || this == LISTEN_METRICS_URLS
                 || this == JOIN
-                || this == CIPHER_SUITES;
+                || valueLabel.equals("NAMES");
     }
 
     public String description() {

@@ -17,6 +17,11 @@ public final class Settings {
         given.put(setting, new Given(value, place));
     }
 
+    /** Restores the default of a setting. */
+    public void remove(Setting setting) {
+        given.remove(setting);
+    }
+
     /** Adds all values of a source that overrides the previous ones. */
     public void putAll(Settings stronger) {
         given.putAll(stronger.given);

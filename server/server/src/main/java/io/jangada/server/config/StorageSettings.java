@@ -1,5 +1,8 @@
 package io.jangada.server.config;
 
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The settings for snapshots, log and free disk space.
  *
@@ -8,5 +11,12 @@ package io.jangada.server.config;
  * @param catchUpEntries the number of entries that stay in the log although a snapshot contains them
  * @param retained the number of snapshots that are kept
  * @param reserveBytes if the file system has less free space, writes are rejected
+ * @param walDir the folder for the log; null if the log is in the data folder
  */
-public record StorageSettings(long count, long bytes, long catchUpEntries, int retained, long reserveBytes) {}
+public record StorageSettings(
+        long count,
+        long bytes,
+        long catchUpEntries,
+        int retained,
+        long reserveBytes,
+        @Nullable Path walDir) {}

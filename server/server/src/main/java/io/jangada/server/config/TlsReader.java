@@ -72,8 +72,38 @@ final class TlsReader {
                 file(Setting.CLIENT_CRL_FILE),
                 isTrue(Setting.CLIENT_CERT_AUTH),
                 automatic,
-                list(Setting.CIPHER_SUITES),
-                versions());
+                list(Setting.CIPHER_SUITES).stream()
+                        .map(TlsReader::standardName)
+                        .toList(),
+                versions(),
+                allowed(Setting.CLIENT_CERT_ALLOWED_CN, Setting.CLIENT_CERT_ALLOWED_HOSTNAME, Setting.TRUSTED_CA_FILE));
+    }
+
+    /** Go also accepts the names of the suites with ChaCha20 without their hash. */
+    private static String standardName(String cipherSuite) {
+        return cipherSuite.endsWith("_WITH_CHACHA20_POLY1305") ? cipherSuite + "_SHA256" : cipherSuite;
+    }
+
+    /** Returns the names of which the certificate of another member must have one. */
+    AllowedNames allowedPeers() {
+        return allowed(Setting.PEER_CERT_ALLOWED_CN, Setting.PEER_CERT_ALLOWED_HOSTNAME, Setting.PEER_TRUSTED_CA_FILE);
+    }
+
+    private AllowedNames allowed(Setting commonNames, Setting hosts, Setting authorities) {
+        if (isGiven(commonNames) && isGiven(hosts)) {
+            throw source.invalid(hosts, commonNames.flag() + " is set too. Remove one of them");
+        }
+        Setting given = isGiven(hosts) ? hosts : commonNames;
+        if (!isGiven(given)) {
+            return AllowedNames.ANY;
+        }
+        if (list(given).isEmpty()) {
+            throw source.invalid(given, "it must contain a name");
+        }
+        if (!isGiven(authorities)) {
+            throw source.invalid(given, "names count only in verified certificates. Set " + authorities.flag());
+        }
+        return new AllowedNames(list(commonNames), list(hosts), given.flag());
     }
 
     private void requireTls(Setting setting, HttpUrl url) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param automatic whether the server creates a certificate that signs itself, if there is no file
  * @param cipherSuites the allowed cipher suites; empty for those of Java
  * @param versions the allowed versions of TLS, in the names of Java
+ * @param allowedNames the names of which the certificate of a client must have one
  */
 public record TlsSettings(
         @Nullable Path certificates,
@@ -24,7 +25,9 @@ public record TlsSettings(
         boolean identifiesUsers,
         boolean automatic,
         List<String> cipherSuites,
-        List<String> versions) {
+        List<String> versions,
+        AllowedNames allowedNames) {
     /** No TLS. */
-    public static final TlsSettings NONE = new TlsSettings(null, null, null, null, false, false, List.of(), List.of());
+    public static final TlsSettings NONE =
+            new TlsSettings(null, null, null, null, false, false, List.of(), List.of(), AllowedNames.ANY);
 }

@@ -49,7 +49,19 @@ public final class YamlEntry {
                 throw invalid("is an empty list. Add items, or remove the line");
             }
         }
+        if (setting.valueLabel().equals("TIME")) {
+            return text().map(YamlEntry::withUnit);
+        }
         return setting.isSwitch() ? switchValue() : text();
+    }
+
+    /** Go writes a time as a number of nanoseconds. */
+    private static String withUnit(String time) {
+        try {
+            return ConfigReader.wholeNumber(time) + "ns";
+        } catch (NumberFormatException | ArithmeticException e) {
+            return time;
+        }
     }
 
     /** Returns the value of a switch. As in etcd, the booleans of YAML 1.1 mean {@code true} and {@code false}. */

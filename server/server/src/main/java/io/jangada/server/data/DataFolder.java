@@ -1,6 +1,7 @@
 package io.jangada.server.data;
 
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -75,7 +76,9 @@ final class DataFolder implements AutoCloseable {
                     + " the same file, at best one from 'etcdctl snapshot save'");
         }
         OTHER_PRODUCTS.forEach((content, product) -> {
-            if (Files.exists(path.resolve(content))) {
+            // With the --wal-dir of a previous etcd, this server creates that folder itself.
+            boolean own = content.equals("member/wal") && Files.exists(path.resolve(ServerConfig.IDENTITY_FILE));
+            if (!own && Files.exists(path.resolve(content))) {
                 throw new StartException("the folder " + path + " (--data-dir) contains data of " + product + " ("
                         + content + "), which this server cannot read. It was not changed. Choose another folder");
             }

@@ -5,12 +5,20 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartException;
+import io.jangada.storage.disk.SegmentFolder;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The data of a server in its data folder. */
 public final class DataOnDisk implements ServerData {
+    private static final Logger LOG = LoggerFactory.getLogger(DataOnDisk.class);
+
     private final ServerConfig config;
     private final DataFolder folder;
 
@@ -27,7 +35,23 @@ public final class DataOnDisk implements ServerData {
 
     @Override
     public Identity identity(@Nullable PeerTls tls) throws IOException {
-        return FirstStart.identity(config, folder, tls);
+        Identity identity = FirstStart.identity(config, folder, tls);
+        // This creates the folder of the log, so it must follow the decision whether this is the first start.
+        if (config.storage().walDir() != null || Files.isDirectory(folder.log())) {
+            placeSegments();
+        }
+        return identity;
+    }
+
+    private void placeSegments() {
+        try {
+            Path segments = SegmentFolder.place(folder.log(), config.storage().walDir());
+            if (config.storage().walDir() != null) {
+                LOG.info("the log is in {}", segments);
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot use the folder of the log (--data-dir, --wal-dir): " + e.getMessage(), e);
+        }
     }
 
     @Override

@@ -17,12 +17,15 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -36,6 +39,11 @@ public final class ClientTls implements AutoCloseable {
     private static final Duration VALIDITY = Duration.ofDays(365);
     private static final String[] PROTOCOLS = {"h2", "http/1.1"};
 
+    /** The cipher suites of Go that some or all versions of Java disable. */
+    private static final Pattern WEAK_SUITE_OF_GO =
+            Pattern.compile("TLS_(ECDHE_RSA|ECDHE_ECDSA|RSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA"
+                    + "|TLS_RSA_WITH_AES_(128_(CBC_SHA(256)?|GCM_SHA256)|256_(CBC_SHA|GCM_SHA384))");
+
     /** The engine and the session of a connection. */
     private static final long ENGINE_BYTES = 8 << 10;
 
@@ -45,8 +53,19 @@ public final class ClientTls implements AutoCloseable {
     private final TlsSettings settings;
     private final Supplier<TlsCredentials> credentials;
     private final @Nullable WatchedCredentials files;
+    private final Function<X509Certificate, @Nullable String> check;
+    private final List<String> supportedSuites;
 
-    private ClientTls(TlsSettings settings, Supplier<TlsCredentials> credentials, @Nullable WatchedCredentials files) {
+    private ClientTls(
+            TlsSettings settings,
+            Supplier<TlsCredentials> credentials,
+            @Nullable WatchedCredentials files,
+            Function<X509Certificate, @Nullable String> check) {
+        this.check = check;
+        this.supportedSuites = settings.cipherSuites().isEmpty()
+                ? List.of()
+                : List.of(
+                        credentials.get().context().getSupportedSSLParameters().getCipherSuites());
         this.settings = settings;
         this.credentials = credentials;
         this.files = files;
@@ -56,21 +75,21 @@ public final class ClientTls implements AutoCloseable {
      * Reads the certificates.
      *
      * @param urls the addresses of the server, for a certificate that signs itself
+     * @param check returns the reason to refuse a verified certificate of a client, or null to accept it
      * @throws StartException if they cannot be used
      */
-    public static ClientTls open(TlsSettings settings, List<HttpUrl> urls) {
+    public static ClientTls open(
+            TlsSettings settings, List<HttpUrl> urls, Function<X509Certificate, @Nullable String> check) {
         try {
             if (settings.certificates() == null || settings.key() == null) {
                 TlsCredentials own = selfSigned(urls);
-                return new ClientTls(settings, () -> own, null);
+                return new ClientTls(settings, () -> own, null, check).withKnownCipherSuites();
             }
             WatchedCredentials files = WatchedCredentials.open(
                     "clients",
                     new TlsFiles(
                             settings.certificates(), settings.key(), settings.authorities(), settings.revocations()));
-            ClientTls tls = new ClientTls(settings, files::current, files);
-            tls.requireCipherSuites();
-            return tls;
+            return new ClientTls(settings, files::current, files, check).withKnownCipherSuites();
         } catch (IOException | GeneralSecurityException e) {
             throw new StartException("cannot use TLS for clients: " + e.getMessage(), e);
         }
@@ -85,16 +104,20 @@ public final class ClientTls implements AutoCloseable {
                 CertificateProfile.tls("jangada", hosts, Set.of(CertificateProfile.Use.SERVER), VALIDITY)));
     }
 
-    private void requireCipherSuites() {
-        List<String> known = Arrays.asList(
-                credentials.get().context().getSupportedSSLParameters().getCipherSuites());
+    private ClientTls withKnownCipherSuites() {
         for (String suite : settings.cipherSuites()) {
-            if (!known.contains(suite)) {
-                close();
-                throw new StartException("the cipher suite '" + suite
-                        + "' (--cipher-suites) is unknown to this Java. It knows " + String.join(", ", known));
+            if (supportedSuites.contains(suite)) {
+                continue;
             }
+            if (!WEAK_SUITE_OF_GO.matcher(suite).matches()) {
+                close();
+                throw new StartException(
+                        "the cipher suite '" + suite + "' (--cipher-suites) is unknown to this Java. It knows "
+                                + String.join(", ", supportedSuites));
+            }
+            LOG.info("the cipher suite {} (--cipher-suites) is not used: this Java considers it too weak", suite);
         }
+        return this;
     }
 
     /** Returns when the certificate of the server expires. */
@@ -104,7 +127,11 @@ public final class ClientTls implements AutoCloseable {
 
     /** Lets a new connection begin with TLS. */
     public void addTo(ChannelPipeline pipeline, ClientBudget budget) {
-        SSLEngine engine = credentials.get().context().createSSLEngine();
+        TlsCredentials current = credentials.get();
+        SSLEngine engine = current.trustManager()
+                .map(authorities -> current.context(new CheckedTrust(authorities, check)))
+                .orElseGet(current::context)
+                .createSSLEngine();
         engine.setUseClientMode(false);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setApplicationProtocols(PROTOCOLS);
@@ -113,7 +140,7 @@ public final class ClientTls implements AutoCloseable {
             // As in etcd, the setting is about TLS 1.2. Of the few suites of TLS 1.3, all are secure.
             parameters.setCipherSuites(Stream.concat(
                             Arrays.stream(parameters.getCipherSuites()).filter(suite -> !suite.contains("_WITH_")),
-                            settings.cipherSuites().stream())
+                            settings.cipherSuites().stream().filter(supportedSuites::contains))
                     .distinct()
                     .toArray(String[]::new));
         }

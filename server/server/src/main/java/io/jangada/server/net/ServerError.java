@@ -37,6 +37,10 @@ public enum ServerError {
             Status.Code.UNAVAILABLE,
             "etcdserver: leases need a cluster in which all members run this version or a newer one. Upgrade the other"
                     + " members, and repeat"),
+    OLD_MEMBERS_WITHOUT_LARGE_COMMANDS(
+            Status.Code.INVALID_ARGUMENT,
+            "etcdserver: request is too large: above 2 MiB, all members must have started with this version or a newer"
+                    + " one. Start or upgrade the other members, and repeat"),
     OLD_MEMBERS_WITHOUT_ALARMS(
             Status.Code.UNAVAILABLE,
             "etcdserver: alarms need a cluster in which all members run this version or a newer one. Upgrade the other"

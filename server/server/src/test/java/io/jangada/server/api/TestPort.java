@@ -66,7 +66,14 @@ public final class TestPort implements AutoCloseable {
         ClusterView clusterView = new ClusterView(
                 new ClusterId(0xcafe), SELF, () -> node.status().raft().membership());
         ServerLimits limits = new ServerLimits(
-                Duration.ofSeconds(5), Duration.ofSeconds(1), 1_572_864, 100, Duration.ofMillis(200), webOrigins, 0);
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(1),
+                1_572_864,
+                100,
+                Duration.ofMillis(200),
+                webOrigins,
+                0,
+                128);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, limits.maxPendingRequests());
         Backend backend = new Backend(

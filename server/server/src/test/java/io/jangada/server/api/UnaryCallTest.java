@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that a call ends with an error that explains it, wherever and with whatever exception it fails. */
 class UnaryCallTest {
     private final ClientBudget memory = ClientBudget.ofThisMachine();
-    private final ServerLimits limits =
-            new ServerLimits(Duration.ofSeconds(5), Duration.ZERO, 1 << 20, 100, Duration.ZERO, WebOrigins.NONE, 0);
+    private final ServerLimits limits = new ServerLimits(
+            Duration.ofSeconds(5), Duration.ZERO, 1 << 20, 100, Duration.ZERO, WebOrigins.NONE, 0, 128);
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private @Nullable HttpServer server;
 

@@ -74,7 +74,7 @@ class EtcdSettingsTest {
             peer-auto-tls       | true            | needs a URL that starts with https://
             enable-v2           | true            | does not have the v2 API
             auth-token          | jwt,pub-key=a   | sign-method is missing
-            max-txn-ops         | 129             | at most 128 operations
+            peer-cert-allowed-cn | etcd           | Set --peer-trusted-ca-file
             host-whitelist      | example.com     | does not check host names
             force-new-cluster   | true            | jangada recover
             """)
@@ -97,6 +97,9 @@ class EtcdSettingsTest {
         "force-new-cluster, false",
         "logger, zap",
         "unsafe-no-fsync, true",
+        "max-snapshots, 0",
+        "experimental-watch-progress-notify-interval, 0s",
+        "experimental-initial-corrupt-check, true",
         "unknown-to-this-version, x"
     })
     void otherValuesAreAccepted(String flag, String value) {
@@ -190,6 +193,46 @@ class EtcdSettingsTest {
                                 Map.of("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt"))
                         .security()
                         .peers());
+    }
+
+    @Test
+    void aFileMayHaveTheTypesAndSectionsThatGoWrites() throws IOException {
+        Path file = file("""
+                name: n1
+                initial-cluster: default=http://localhost:2380
+                heartbeat-interval: 200
+                experimental-watch-progress-notify-interval: 5e+09
+                watch-progress-notify-interval: 0
+                experimental-snapshot-catch-up-entries: 7
+                snapshot-count: 3
+                listen-metrics-urls: []
+                socket-options: {reuse-address: true, reuse-port: true}
+                discovery-config: {token: '', client: {endpoints: null, secure: {cert: a}}}
+                client-transport-security: {skip-client-san-verification: false}
+                peer-transport-security: {skip-client-san-verification: true}
+                cipher-suites: [TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305]
+                """);
+        ServerConfig config = EtcdSettings.read(Map.of("config-file", file.toString()), Map.of());
+        assertThat(config.limits().watchProgressInterval()).hasSeconds(5);
+        assertThat(config.storage().catchUpEntries()).isEqualTo(7);
+        assertThat(config.members()).extracting(InitialMember::name).containsExactly("n1");
+        assertThat(config.security().clients().cipherSuites())
+                .containsExactly("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+    }
+
+    @Test
+    void discoveryAndInvalidInitialSettingsPreventOnlyTheFirstStart() throws IOException {
+        List<Map<String, String>> cases = List.of(
+                Map.of("data-dir", folder.toString(), "discovery-srv", "example.org"),
+                Map.of("data-dir", folder.toString(), "initial-cluster", "other=http://127.0.0.1:1"),
+                Map.of("data-dir", folder.toString(), "initial-cluster-state", "old"));
+        for (Map<String, String> flags : cases) {
+            assertThatThrownBy(() -> EtcdSettings.read(flags, Map.of())).isInstanceOf(ConfigException.class);
+        }
+        Files.createFile(folder.resolve(ServerConfig.IDENTITY_FILE));
+        for (Map<String, String> flags : cases) {
+            assertThat(EtcdSettings.read(flags, Map.of()).members()).hasSize(1);
+        }
     }
 
     private Path file(String content) throws IOException {

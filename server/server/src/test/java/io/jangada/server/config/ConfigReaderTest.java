@@ -41,7 +41,7 @@ class ConfigReaderTest {
         assertThat(config.timing().electionTimeoutMaxNanos())
                 .isEqualTo(Duration.ofSeconds(1).toNanos());
         assertThat(config.limits().maxRequestBytes()).isEqualTo(1_572_864);
-        assertThat(config.storage()).isEqualTo(new StorageSettings(100_000, 64 << 20, 10_000, 2, 256L << 20));
+        assertThat(config.storage()).isEqualTo(new StorageSettings(100_000, 64 << 20, 10_000, 2, 256L << 20, null));
         assertThat(config.history()).isEqualTo(HistoryLimit.NONE);
     }
 
@@ -177,7 +177,7 @@ class ConfigReaderTest {
         assertThatThrownBy(() -> read(file, Map.of(), Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(file + ":2: unknown key 'hearbeat-interval'; did you mean 'heartbeat-interval'?")
-                .hasMessageContaining("Known keys: name, data-dir, listen-client-urls");
+                .hasMessageContaining("Known keys: name, data-dir, wal-dir, listen-client-urls");
     }
 
     @Test
@@ -218,12 +218,29 @@ class ConfigReaderTest {
                 "JANGADA_CLIENT_PORT_2379_UDP_PROTO", "udp",
                 "JANGADA_NAME", "n1");
         assertThat(read(null, Map.of(), environment).name()).isEqualTo("n1");
-        assertThatThrownBy(() -> read(null, Map.of(), Map.of("JANGADA_PORT", "2379")))
-                .hasMessageContaining("unknown environment variable JANGADA_PORT");
     }
 
     @ParameterizedTest
-    @CsvSource({"100ms, 100", "5s, 5000", "10m, 600000", "1h30m, 5400000", "1m1s1ms, 61001"})
+    @CsvSource({"VERSION", "HOME", "DATA", "CONFIG", "SHA256", "UID", "BASE_DIR", "CONF_DIR", "DEBUG", "IMAGE_TAG"})
+    void variablesOfImagesAreIgnored(String name) {
+        assertThat(read(null, Map.of(), Map.of("JANGADA_" + name, "1"))).isEqualTo(read(null, Map.of(), Map.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NMAE, NAME",
+        "name, NAME",
+        "LISTEN_CLIENT_URL, LISTEN_CLIENT_URLS",
+        "TRUSTED_CA, TRUSTED_CA_FILE",
+        "INITIAL_ADVERTISED_PEERS_URL, INITIAL_ADVERTISE_PEER_URLS"
+    })
+    void aNearMissOfAVariableIsRejected(String name, String meant) {
+        assertThatThrownBy(() -> read(null, Map.of(), Map.of("JANGADA_" + name, "1")))
+                .hasMessageContaining("did you mean JANGADA_" + meant + "?");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100ms, 100", "5s, 5000", "10m, 600000", "1h30m, 5400000", "1m1s1ms, 61001", "1.5s, 1500", "2000us, 2"})
     void timesHaveTheFormatOfEtcd(String value, long millis) {
         assertThat(read(null, Map.of(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL, value), Map.of())
                         .limits()
@@ -255,7 +272,7 @@ class ConfigReaderTest {
             HEARTBEAT_INTERVAL | 50ms                      | it must be a whole number from 1 to 60000
             HEARTBEAT_INTERVAL | 0                         | it must be from 1 to 60000
             ELECTION_TIMEOUT   | 60                        | it does not match --heartbeat-interval
-            MAX_REQUEST_BYTES  | 99999999                  | it must be from 1024 to 2097152
+            MAX_REQUEST_BYTES  | 99999999                  | it must be from 1024 to 33554432
             INITIAL_CLUSTER_STATE | old                    | it must be 'new' or 'existing'
             JOIN               | a:1                       | is not a URL
             SNAPSHOT_COUNT     | 1                         | it must be from 10 to 1000000000

@@ -17,6 +17,7 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.client.ServerTrust;
+import io.jangada.server.config.AllowedNames;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.TlsSettings;
@@ -95,7 +96,8 @@ class ClientTlsTest {
                         checksClients,
                         false,
                         List.of(),
-                        versions),
+                        versions,
+                        AllowedNames.ANY),
                 null);
     }
 
