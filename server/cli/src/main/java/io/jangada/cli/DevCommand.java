@@ -32,6 +32,8 @@ import picocli.CommandLine.Option;
         })
 final class DevCommand implements Callable<Integer> {
     private static final int MAX_BASE_PORT = 65_000;
+    private static final int MIN_ELECTION_MILLIS = 500;
+    private static final int MAX_ELECTION_MILLIS = 60_000;
 
     @Option(
             names = "--data-dir",
@@ -58,6 +60,12 @@ final class DevCommand implements Callable<Integer> {
                             + " of the data folder and kept.")
     private boolean tls;
 
+    @Option(
+            names = "--election-timeout",
+            paramLabel = "MS",
+            description = "Milliseconds without a leader before an election. With 5000, you can watch each step.")
+    private @Nullable Integer electionTimeout;
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
@@ -69,7 +77,13 @@ final class DevCommand implements Callable<Integer> {
                     "Cannot use --base-port " + base + ": it must be from 1 to " + MAX_BASE_PORT + ".");
         }
         DevLayout plain = base == null ? DevLayout.standard(dataDir) : DevLayout.fromBasePort(dataDir, base);
-        DevLayout layout = tls ? plain.withTls() : plain;
+        Integer millis = electionTimeout;
+        if (millis != null && (millis < MIN_ELECTION_MILLIS || millis > MAX_ELECTION_MILLIS)) {
+            throw new ConfigException("Cannot use --election-timeout " + millis + ": it must be from "
+                    + MIN_ELECTION_MILLIS + " to " + MAX_ELECTION_MILLIS + ".");
+        }
+        DevLayout timed = millis == null ? plain : plain.withElectionTimeout(millis);
+        DevLayout layout = tls ? timed.withTls() : timed;
         TerminalScreen screen = new TerminalScreen(spec.commandLine().getOut());
         DevCluster cluster = new DevCluster(layout, screen);
         ProcessExit exit = new ProcessExit();

@@ -59,6 +59,8 @@ final class TerminalScreen implements DevScreen {
         out.println("  ./jangada get greeting" + options);
         out.println("  etcdctl" + endpoints + tls + " endpoint status -w table");
         out.println();
+        out.println("Console: " + layout.nodes().get(0).client() + "/console");
+        out.println();
         out.println(
                 "To see how the cluster reacts, kill a node: kill -9 PID. Ctrl-C stops all nodes; the data remains.");
         out.println();

@@ -10,6 +10,7 @@ import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.StartException;
 import io.jangada.server.config.TlsSettings;
+import io.jangada.server.console.WebConsole;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientEventLoops;
 import io.jangada.server.net.ClientTls;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,11 @@ public final class ClientPort implements AutoCloseable {
     private final @Nullable ClientTls tls;
 
     /** The services of a port that accepts calls, and their long calls and their measurements. */
-    private record Calls(GrpcServices services, OpenStreams streams, ServerActivity activity) {}
+    private record Calls(
+            GrpcServices services,
+            OpenStreams streams,
+            ServerActivity activity,
+            @Nullable WebConsole console) {}
 
     private ClientPort(HttpServer server, EventLoopGroup eventLoops, @Nullable Calls calls, @Nullable ClientTls tls) {
         this.tls = tls;
@@ -55,13 +61,24 @@ public final class ClientPort implements AutoCloseable {
         this.calls = calls;
     }
 
+    /** Listens on all these addresses, without a console. */
+    public static ClientPort open(
+            Backend backend, ClientListeners urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
+        return open(backend, urls, tlsSettings, peerTls, activity -> null);
+    }
+
     /**
      * Listens on all these addresses.
      *
+     * @param consoles creates the console; returns null if there is none
      * @throws StartException if that is not possible
      */
-    public static ClientPort open(
-            Backend backend, ClientListeners urls, TlsSettings tlsSettings, @Nullable PeerTls peerTls) {
+    static ClientPort open(
+            Backend backend,
+            ClientListeners urls,
+            TlsSettings tlsSettings,
+            @Nullable PeerTls peerTls,
+            Function<ServerActivity, @Nullable WebConsole> consoles) {
         Duration leaderPatience = Duration.ofNanos(3 * backend.timing().electionTimeoutMaxNanos());
         OpenStreams streams = new OpenStreams(backend.watch(), leaderPatience);
         KeyUsage usage = new KeyUsage(backend);
@@ -69,9 +86,13 @@ public final class ClientPort implements AutoCloseable {
         ClientTls tls = tlsFor(urls, tlsSettings);
         ServerActivity activity =
                 ServerActivity.begin(backend, services.limits().counts(), usage, expiries(tls, peerTls));
-        ClientRoutes routes = new ClientRoutes(backend, services, activity);
-        ClientPort port = listen(urls, tls, routes, backend.budget(), new Calls(services, streams, activity));
+        WebConsole console = consoles.apply(activity);
+        ClientRoutes routes = new ClientRoutes(backend, services, activity, console);
+        ClientPort port = listen(urls, tls, routes, backend.budget(), new Calls(services, streams, activity, console));
         usage.begin(port.timer());
+        if (console != null) {
+            console.record(port.timer());
+        }
         return port;
     }
 
@@ -178,6 +199,9 @@ public final class ClientPort implements AutoCloseable {
         server.close();
         if (calls != null) {
             calls.activity().close();
+            if (calls.console() != null) {
+                calls.console().close();
+            }
         }
         if (tls != null) {
             tls.close();

@@ -2,6 +2,7 @@ package io.jangada.server;
 
 import io.jangada.server.api.Backend;
 import io.jangada.server.config.WebOrigins;
+import io.jangada.server.console.WebConsole;
 import io.jangada.server.net.CrossOriginAccess;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.GrpcServices;
@@ -13,21 +14,23 @@ import io.jangada.server.observe.PlainEndpoints;
 import io.jangada.server.observe.ServerActivity;
 import org.jspecify.annotations.Nullable;
 
-/** Distributes the requests of clients: gRPC calls, calls with JSON, and requests to the plain endpoints. */
+/** Distributes the requests of clients: gRPC calls, calls with JSON, the plain endpoints and the console. */
 final class ClientRoutes implements Routes {
     private final Backend backend;
     private final GrpcServices grpc;
     private final ServerActivity activity;
+    private final @Nullable WebConsole console;
 
     /** Created for the first request, because many servers in tests get only gRPC calls. */
     private @Nullable HttpRoutes http;
 
     private record HttpRoutes(CrossOriginAccess origins, JsonGateway json, PlainEndpoints plain) {}
 
-    ClientRoutes(Backend backend, GrpcServices grpc, ServerActivity activity) {
+    ClientRoutes(Backend backend, GrpcServices grpc, ServerActivity activity, @Nullable WebConsole console) {
         this.backend = backend;
         this.grpc = grpc;
         this.activity = activity;
+        this.console = console;
     }
 
     @Override
@@ -57,6 +60,10 @@ final class ClientRoutes implements Routes {
 
     private Exchange.Listener beginHttp(Exchange exchange) {
         HttpRoutes routes = http();
+        // The origins in the setting cors do not apply to the console.
+        if (console != null && WebConsole.owns(exchange.path())) {
+            return console.begin(exchange, routes.json());
+        }
         if (routes.origins().handle(exchange)) {
             return Exchange.Listener.NONE;
         }

@@ -33,6 +33,8 @@ import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
+import io.jangada.server.console.DevControl;
+import io.jangada.server.console.WebConsole;
 import io.jangada.server.data.DataInMemory;
 import io.jangada.server.data.DataOnDisk;
 import io.jangada.server.data.ServerData;
@@ -170,7 +172,10 @@ public final class JangadaServer implements AutoCloseable {
                 backend,
                 listenUrls(),
                 config.security().clients(),
-                requireNonNull(nodes).tls());
+                requireNonNull(nodes).tls(),
+                activity -> config.security().console().enabled()
+                        ? new WebConsole(backend, activity, config.security(), DevControl.of(System.getenv()))
+                        : null);
         opened(CLIENT_PORT, port);
         clientPort = port.number();
         List<HttpUrl> clientUrls = config.advertiseClientUrls().stream()

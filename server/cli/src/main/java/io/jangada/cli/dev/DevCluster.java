@@ -1,5 +1,6 @@
 package io.jangada.cli.dev;
 
+import io.jangada.cli.dev.ControlPort.NodeCommand;
 import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -45,6 +47,11 @@ public final class DevCluster {
     private final Map<DevLayout.Node, Long> restartAt = new LinkedHashMap<>();
     private final Map<String, Integer> shortLives = new LinkedHashMap<>();
     private final Set<String> ready = new HashSet<>();
+
+    /** The nodes that the console has stopped or restarts, until their next start. */
+    private final Map<DevLayout.Node, NodeCommand> commanded = new LinkedHashMap<>();
+
+    private @Nullable ControlPort control;
     private String leader = "";
     private long term;
     private boolean started;
@@ -90,7 +97,15 @@ public final class DevCluster {
     }
 
     /** Stops all processes, and kills those that do not end within ten seconds. Thread-safe. */
-    public synchronized void stop() {
+    public void stop() {
+        // Closing the port waits for its requests, which need the lock of this object.
+        ControlPort port = stopProcesses();
+        if (port != null) {
+            port.close();
+        }
+    }
+
+    private synchronized @Nullable ControlPort stopProcesses() {
         stopping = true;
         processes.values().forEach(NodeProcess::stop);
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
@@ -102,9 +117,10 @@ public final class DevCluster {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return;
+                break;
             }
         }
+        return control;
     }
 
     private long untilNextRestart() {
@@ -128,14 +144,58 @@ public final class DevCluster {
         if (stopping) {
             return;
         }
+        if (control == null) {
+            control = new ControlPort(
+                    layout, this::states, (target, command) -> events.add(() -> execute(target, command)));
+        }
+        commanded.remove(node);
         try {
-            NodeProcess process = NodeProcess.start(layout, node, event -> events.add(() -> handle(node, event)));
+            NodeProcess process =
+                    NodeProcess.start(layout, node, control.control(), event -> events.add(() -> handle(node, event)));
             processes.put(node.name(), process);
             long startNanos = System.nanoTime();
             process.onExit(code -> events.add(() -> ended(process, code, System.nanoTime() - startNanos)));
         } catch (IOException e) {
             throw new StartException("Cannot start the process of " + node.name() + ": " + e, e);
         }
+    }
+
+    private synchronized Map<String, String> states() {
+        Map<String, String> states = new LinkedHashMap<>();
+        processes.forEach((name, process) ->
+                states.put(name, !process.isAlive() ? "stopped" : process.isPaused() ? "paused" : "running"));
+        return states;
+    }
+
+    private synchronized void execute(DevLayout.Node node, NodeCommand command) {
+        NodeProcess process = processes.get(node.name());
+        if (process == null || stopping) {
+            return;
+        }
+        screen.line("the console " + command.name().toLowerCase(Locale.ROOT) + "s " + node.name());
+        if (command == NodeCommand.STOP || command == NodeCommand.RESTART) {
+            restartAt.remove(node);
+            commanded.put(node, command);
+            process.kill();
+            process.onExit(code -> events.add(() -> restartIfCommanded(process)));
+        } else if (process.isAlive()) {
+            try {
+                process.setPaused(command == NodeCommand.PAUSE);
+            } catch (IOException e) {
+                screen.line("Cannot send the signal to " + node.name() + ": " + e.getMessage());
+            }
+        }
+    }
+
+    private void restartIfCommanded(NodeProcess ended) {
+        if (isCurrent(ended) && commanded.get(ended.node()) == NodeCommand.RESTART) {
+            ready.remove(ended.node().name());
+            start(ended.node());
+        }
+    }
+
+    private boolean isCurrent(NodeProcess process) {
+        return process.equals(processes.get(process.node().name()));
     }
 
     private void handle(DevLayout.Node node, ProcessEvent event) {
@@ -172,11 +232,14 @@ public final class DevCluster {
 
     private void ended(NodeProcess process, int code, long lifeNanos) {
         DevLayout.Node node = process.node();
-        if (isStopping()) {
+        if (isStopping() || !isCurrent(process)) {
             return;
         }
         boolean wasLeader = node.name().equals(leader);
         ready.remove(node.name());
+        if (commanded.containsKey(node)) {
+            return;
+        }
         boolean killed = code > SIGNAL_BASE;
         int count = lifeNanos < SHORT_LIFE.toNanos() ? shortLives.merge(node.name(), 1, Integer::sum) : 0;
         if (!started || !killed || count >= MAX_SHORT_LIVES) {

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
  * The names, URLs and folders of the three nodes of a local cluster.
  *
  * @param secure whether the nodes use TLS for clients and between each other
+ * @param options further flags for all nodes
  */
-public record DevLayout(Path folder, List<Node> nodes, boolean secure) {
+public record DevLayout(Path folder, List<Node> nodes, boolean secure, List<String> options) {
     private static final int[] STANDARD_PORTS = {2379, 22379, 32379};
 
     /**
@@ -39,7 +40,13 @@ public record DevLayout(Path folder, List<Node> nodes, boolean secure) {
 
     /** Returns the same layout for nodes with TLS. */
     public DevLayout withTls() {
-        return of(folder, nodes.stream().mapToInt(node -> node.client().port()).toArray(), true);
+        int[] ports = nodes.stream().mapToInt(node -> node.client().port()).toArray();
+        return new DevLayout(folder, of(folder, ports, true).nodes(), true, options);
+    }
+
+    /** Returns the same layout for nodes with this election timeout. */
+    public DevLayout withElectionTimeout(int millis) {
+        return new DevLayout(folder, nodes, secure, List.of(Setting.ELECTION_TIMEOUT.flag(), Integer.toString(millis)));
     }
 
     /** Returns a layout in which each peer port is one above the client port. */
@@ -56,7 +63,7 @@ public record DevLayout(Path folder, List<Node> nodes, boolean secure) {
                     home.resolve("data"),
                     home.resolve("log").resolve("node.log")));
         }
-        return new DevLayout(folder, List.copyOf(nodes), secure);
+        return new DevLayout(folder, List.copyOf(nodes), secure, List.of());
     }
 
     /** Returns the client addresses of all nodes, as {@code --endpoints} expects them. */
@@ -96,6 +103,7 @@ public record DevLayout(Path folder, List<Node> nodes, boolean secure) {
                 nodes.stream().map(node -> node.name() + "=" + node.peer()).collect(Collectors.joining(",")),
                 Setting.INITIAL_CLUSTER_TOKEN.flag(),
                 "jangada-dev"));
+        flags.addAll(options);
         if (secure) {
             flags.addAll(certificates().serverFlags(self.name()));
         }

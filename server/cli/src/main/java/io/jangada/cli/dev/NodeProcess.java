@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.command.ProcessEvent;
 import io.jangada.server.config.EnvironmentSource;
+import io.jangada.server.console.DevControl;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -29,6 +30,7 @@ final class NodeProcess {
 
     private final DevLayout.Node node;
     private final Process process;
+    private volatile boolean paused;
 
     private NodeProcess(DevLayout.Node node, Process process) {
         this.node = node;
@@ -36,7 +38,8 @@ final class NodeProcess {
     }
 
     /** Starts the process. A separate thread passes its events to the consumer, in order. */
-    static NodeProcess start(DevLayout layout, DevLayout.Node node, Consumer<ProcessEvent> events) throws IOException {
+    static NodeProcess start(DevLayout layout, DevLayout.Node node, DevControl control, Consumer<ProcessEvent> events)
+            throws IOException {
         PrivateFiles.createFolders(requireNonNull(node.log().toAbsolutePath().getParent()));
         rotate(node.log());
         List<String> command = new ArrayList<>(JavaCommand.server());
@@ -47,6 +50,7 @@ final class NodeProcess {
                 .redirectError(Redirect.appendTo(node.log().toFile()));
         // Environment variables override flags, but they are meant for other servers.
         builder.environment().keySet().removeIf(EnvironmentSource::isSetting);
+        builder.environment().put(DevControl.VARIABLE, control.text());
         NodeProcess started = new NodeProcess(node, builder.start());
         Thread reader = new Thread(() -> started.readEvents(events), "jangada-dev-" + node.name());
         reader.setDaemon(true);
@@ -69,7 +73,38 @@ final class NodeProcess {
 
     /** Sends the signal to stop, and returns immediately. */
     void stop() {
-        process.destroy();
+        if (paused) {
+            // A paused process handles no signal, and acknowledged writes are durable.
+            kill();
+        } else {
+            process.destroy();
+        }
+    }
+
+    /** Ends the process as a crash does, and returns immediately. */
+    void kill() {
+        process.destroyForcibly();
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    boolean isPaused() {
+        return paused;
+    }
+
+    /** Freezes the process, or lets it continue. Java cannot send these signals, so the shell does. */
+    void setPaused(boolean value) throws IOException {
+        Process signal = new ProcessBuilder("sh", "-c", "kill -s " + (value ? "STOP " : "CONT ") + process.pid())
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.DISCARD)
+                .start();
+        int code = signal.onExit().join().exitValue();
+        if (code != 0) {
+            throw new IOException("the command kill ended with exit code " + code);
+        }
+        paused = value;
     }
 
     /**

@@ -39,6 +39,7 @@ import io.jangada.server.net.MembershipErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setSnapshotIndex(raft.snapshotIndex())
                 .setMembership(describe(raft.membership()))
                 .setDisk(describe(status.disk()))
+                .setVersion(Objects.requireNonNullElse(
+                        AdminService.class.getPackage().getImplementationVersion(), ""))
                 .build();
     }
 

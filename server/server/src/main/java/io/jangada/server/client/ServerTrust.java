@@ -1,6 +1,9 @@
 package io.jangada.server.client;
 
 import io.grpc.netty.GrpcSslContexts;
+import io.jangada.server.config.PeerTlsSettings;
+import io.jangada.server.config.SecuritySettings;
+import io.jangada.server.config.TlsSettings;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import io.netty.handler.ssl.SslContext;
@@ -37,6 +40,23 @@ public final class ServerTrust {
             builder.trustManager(TlsCredentials.trustOf(authorities));
         }
         return new ServerTrust(builder.build());
+    }
+
+    /**
+     * Returns the certificates with which a server calls the client port of another member. Its own certificate is also
+     * valid for a client if the cluster asks clients for one.
+     */
+    public static ServerTrust ofMember(SecuritySettings security) throws IOException {
+        TlsSettings tls = security.clients();
+        PeerTlsSettings peers = security.peers();
+        Path authorities = tls.authorities();
+        if (authorities == null && peers != null && peers.files() != null) {
+            authorities = peers.files().authorities();
+        }
+        Path certificates = tls.certificates();
+        Path key = tls.key();
+        return of(
+                authorities, certificates == null || key == null ? null : new TlsFiles(certificates, key, null, null));
     }
 
     /** Accepts all certificates. */

@@ -86,7 +86,11 @@ public final class ConfigReader {
                 timing(),
                 limits(),
                 new SecuritySettings(
-                        tls.clients(listeners), tls.peers(listenPeers, advertisedPeer), tls.allowedPeers(), tokens()),
+                        tls.clients(listeners),
+                        tls.peers(listenPeers, advertisedPeer),
+                        tls.allowedPeers(),
+                        tokens(),
+                        console(tls, listeners, advertised)),
                 new StorageSettings(
                         number(Setting.SNAPSHOT_COUNT, 10, 1_000_000_000),
                         number(Setting.SNAPSHOT_BYTES, 1 << 10, 1L << 40),
@@ -169,6 +173,16 @@ public final class ConfigReader {
         public Path path(Setting setting, String text) {
             return parse(setting, text, ConfigReader.this::path);
         }
+    }
+
+    private ConsoleSettings console(TlsReader switches, ClientListeners listeners, List<HttpUrl> advertised) {
+        return new ConsoleSettings(
+                !given(Setting.CONSOLE) || switches.isTrue(Setting.CONSOLE),
+                switches.isTrue(Setting.CONSOLE_WITHOUT_AUTH),
+                parse(
+                        Setting.CONSOLE_HOSTS,
+                        given(Setting.CONSOLE_HOSTS) ? text(Setting.CONSOLE_HOSTS) : "",
+                        names -> ConsoleSettings.hosts(names, listeners.all(), advertised)));
     }
 
     private TokenSettings tokens() {

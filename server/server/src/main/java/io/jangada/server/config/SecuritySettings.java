@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param peers how connections to other members use TLS; null if they do not
  * @param allowedPeers the names of which the certificate of another member must have one
  * @param tokens the tokens with which users identify
+ * @param console who may use the console
  */
 public record SecuritySettings(
-        TlsSettings clients, @Nullable PeerTlsSettings peers, AllowedNames allowedPeers, TokenSettings tokens) {}
+        TlsSettings clients,
+        @Nullable PeerTlsSettings peers,
+        AllowedNames allowedPeers,
+        TokenSettings tokens,
+        ConsoleSettings console) {}

@@ -68,6 +68,13 @@ public enum Setting {
             "ORIGINS",
             "none",
             "Web pages that may send requests: origins such as https://example.org, separated by commas, or *."),
+    CONSOLE("console", "true|false", "true", "Whether to serve the console for browsers at /console."),
+    CONSOLE_WITHOUT_AUTH(
+            "console-without-auth",
+            "true|false",
+            "false",
+            "Whether other machines may use the console while authentication is disabled."),
+    CONSOLE_HOSTS("console-hosts", "NAMES", "none", "Further host names of the console, separated by commas."),
     CERT_FILE(
             "cert-file", "FILE", "none", "Certificate of this server for https:// client URLs (PEM), with its chain."),
     KEY_FILE("key-file", "FILE", "none", "Private key of --cert-file, without a password."),
@@ -207,6 +214,7 @@ public enum Setting {
     boolean mayBeEmpty() {
         return this == CORS
                 || this == LOG_OUTPUTS
+                || this == CONSOLE_HOSTS
                 || this == LISTEN_CLIENT_HTTP_URLS
                 || this == LISTEN_METRICS_URLS
                 || this == JOIN

@@ -168,7 +168,7 @@ final class TlsReader {
         return text == null ? null : source.path(setting, text);
     }
 
-    private boolean isTrue(Setting setting) {
+    boolean isTrue(Setting setting) {
         String text = source.get(setting);
         if (text == null || text.matches("0|[fF]|false|False|FALSE")) {
             return false;

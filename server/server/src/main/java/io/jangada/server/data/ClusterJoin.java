@@ -14,18 +14,14 @@ import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.InitialMember;
-import io.jangada.server.config.PeerTlsSettings;
 import io.jangada.server.config.SecuritySettings;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
-import io.jangada.server.config.TlsSettings;
 import io.jangada.transport.MemberLookup;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -152,20 +148,9 @@ final class ClusterJoin {
                 .toList();
     }
 
-    /** The certificates of a server are also valid for clients if the cluster asks clients for them. */
     private static ServerTrust trust(SecuritySettings security) {
-        TlsSettings tls = security.clients();
-        PeerTlsSettings peers = security.peers();
-        Path authorities = tls.authorities();
-        if (authorities == null && peers != null && peers.files() != null) {
-            authorities = peers.files().authorities();
-        }
-        Path certificates = tls.certificates();
-        Path key = tls.key();
         try {
-            return ServerTrust.of(
-                    authorities,
-                    certificates == null || key == null ? null : new TlsFiles(certificates, key, null, null));
+            return ServerTrust.ofMember(security);
         } catch (IOException e) {
             throw new StartException("cannot join the cluster: " + e.getMessage(), e);
         }

@@ -2,7 +2,9 @@ package io.jangada.server.net;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.jangada.server.config.WebOrigins;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,19 @@ public final class JsonGateway {
             return Exchange.Listener.NONE;
         }
         return new JsonRequest<>(exchange, method, services.limits());
+    }
+
+    /** Starts a call of the method with this full name. The caller has checked the origin of the request. */
+    public Exchange.Listener call(Exchange exchange, String method) {
+        return new JsonRequest<>(exchange, Objects.requireNonNull(services.methodAt("/" + method)), services.limits());
+    }
+
+    /** Returns the response to a failure, in the form that all calls have. */
+    public Response failure(String call, Throwable cause) {
+        Status status = cause instanceof StatusRuntimeException known
+                ? known.getStatus()
+                : services.limits().errors().statusOf(call, cause);
+        return Response.json(JsonErrors.httpStatus(status.getCode()).code(), JsonErrors.body(status));
     }
 
     private @Nullable ServerMethodDefinition<?, ?> methodAt(String path) {

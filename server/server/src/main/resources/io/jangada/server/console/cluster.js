@@ -1,0 +1,116 @@
+// The view Cluster: the members, their logs and the timeline.
+import {compact, controlNode, downloadBackup, transferLeadership} from './actions.js';
+import {session} from './api.js';
+import {button, clock, count, h, hint, panel, size, update} from './dom.js';
+import {cluster, clusterEvents} from './members.js';
+
+const CELLS = 40;
+const ROLES = {
+  LEADER: 'Leader', FOLLOWER: 'Follower', CANDIDATE: 'Candidate', PRE_CANDIDATE: 'Seeks votes', LEARNER: 'Learner',
+};
+const VERBS = {running: ['Pause', 'Stop', 'Restart'], paused: ['Resume', 'Stop', 'Restart'], stopped: ['Start']};
+
+/** The parts of a log, in their order: the name, the field with its last index, and its meaning. */
+const PARTS = [
+  ['snapshot', 'snapshot_index', 'in a snapshot'],
+  ['applied', 'applied_index', 'applied to the store'],
+  ['committed', 'commit_index', 'committed by a majority'],
+  ['last', 'last_index', 'appended, not yet committed'],
+];
+
+export function showCluster(view, signal) {
+  const render = () => update(view, cluster.self ? [summary(), members(), timeline()] : hint('Connecting …'));
+  clusterEvents.addEventListener('change', render, {signal});
+  render();
+}
+
+const index = (member, name) => Number(member.state?.[name] ?? 0);
+const isDown = member => Boolean(member.error) || (member.process ?? 'running') !== 'running';
+
+function summary() {
+  const {self, leader, members} = cluster;
+  const figure = (label, value) => h('div.panel', null, h('dt', null, label), h('dd', null, value));
+  return h('dl.figures', null,
+    figure('Leader', h('span', {id: 'leader'}, leader?.name ?? (cluster.error ? 'unknown' : 'none'))),
+    figure('Term', count(self.state.header.raft_term)),
+    figure('Members up', `${members.filter(m => m.state && !isDown(m)).length} of ${members.length}`),
+    figure('Revision', count(self.status.header.revision)),
+    figure('Store', size(self.status.dbSize)));
+}
+
+function members() {
+  const known = cluster.members.filter(member => member.state);
+  const end = Math.max(1, ...known.map(member => index(member, 'last_index')));
+  const slowest = Math.min(end, ...known.map(member => index(member, 'applied_index')));
+  // The cells cover enough entries to show the member that lags the most.
+  const step = 10 ** Math.max(0, Math.ceil(Math.log10((end - slowest + 1) / (CELLS - 4))));
+  const scale = {end, step, first: Math.max(0, Math.ceil(end / step) - CELLS) * step + 1};
+  return panel('Members and their logs', [button('Compact…', compact), button('Download backup…', downloadBackup)],
+    session.control ? hint('Stop or pause the leader, and watch the others elect a new one.') : '',
+    cluster.members.map(member => row(member, scale)),
+    h('ul.legend', null,
+      PARTS.map(([name, , meaning]) => h('li', null, h('i.' + name), meaning)),
+      h('li', null, h('i.missing'), 'not on this member')));
+}
+
+function row(member, scale) {
+  const down = isDown(member);
+  const role = down ? {stopped: 'Stopped', paused: 'Paused'}[member.process] ?? 'No answer'
+    : ROLES[member.state?.role] ?? 'Unknown';
+  const kind = down ? 'bad' : {Leader: 'leader', Follower: 'plain', Learner: 'plain'}[role] ?? 'warning';
+  const action = (verb, onclick) => button(verb, onclick, {'aria-label': `${verb}: ${member.name}`});
+  return h('article.member' + (down ? '.down' : ''), {'data-name': member.name},
+    h('div', null,
+      h('h3', null, member.name, h('span.badge.' + kind, null, role)),
+      health(member),
+      member.state ? hint(`Term ${count(member.state.header.raft_term)} · `,
+        member.state.version ? `Version ${member.state.version}` : `API ${member.status.version}`) : hint(),
+      hint(member.url)),
+    member.state ? log(member, scale) : h('div'),
+    h('div.tools', null,
+      (VERBS[member.process] ?? []).map(verb => action(verb, () => controlNode(member, verb))),
+      member.voter && !down && cluster.leader && member !== cluster.leader
+        && action('Make leader', () => transferLeadership(member))));
+}
+
+function health(member) {
+  if ((member.process ?? 'running') !== 'running') return h('p.problem', null, `The process is ${member.process}.`);
+  if (member.error) {
+    // The leader may reach a member whose client URL this server cannot reach.
+    const progress = !cluster.leader?.error
+      && cluster.leader?.state?.membership.members.find(other => other.id === member.id)?.progress;
+    const replicates = progress && Number(progress.unheard_for_millis ?? 0) < 1000;
+    return h('p.problem', null, member.error,
+      replicates && ` It answers the leader, and has the entries up to ${count(progress.match_index)}.`);
+  }
+  const problems = (member.status?.errors ?? []).map(text => text.replace('etcdserver: ', ''));
+  return problems.length > 0 ? h('p.problem', null, problems.join('; ')) : h('p.good', null, member.state && 'Healthy');
+}
+
+function log(member, {end, step, first}) {
+  const partAt = entry => PARTS.find(([, name]) => entry <= index(member, name))?.[0] ?? 'missing';
+  const cells = Array.from({length: CELLS}, (unused, i) => first + i * step)
+    .map(from => h('i.' + (from > end ? 'unused' : partAt(Math.min(end, from + step - 1)))));
+  const bars = PARTS.map(([part, name]) => h('i.' + part, {style: `width: ${100 * index(member, name) / end}%`}));
+  const lag = end - index(member, 'applied_index');
+  return h('div.log', null,
+    h('div.picture', {'aria-hidden': 'true'},
+      h('div.whole', null, bars.reverse()), h('div.cells', null, cells),
+      h('small', null, 'whole log'),
+      h('small', null, `entries ${count(first)} to ${count(end)}`, step > 1 && `, ${count(step)} in each box`)),
+    h('dl.indexes', null,
+      PARTS.map(([part, name]) => h('div', null, h('dt', null, part), h('dd', null, count(index(member, name))))),
+      h('div', null, h('dt', null, 'lag'), h('dd', null, count(lag)))));
+}
+
+function timeline() {
+  return panel('Timeline', null,
+    cluster.events.length === 0 ? hint('There are no elections, membership changes or alarms yet.')
+      : h('ol.timeline', {tabindex: 0, 'aria-label': 'Events, the newest first'}, [...cluster.events].reverse()
+        .map(event => h('li', {'data-kind': event.kind}, h('time', null, dayAndTime(event.time)), event.text))));
+}
+
+function dayAndTime(millis) {
+  const day = time => new Date(time).toLocaleDateString('en-GB', {day: 'numeric', month: 'short'});
+  return (day(millis) === day(Date.now()) ? '' : day(millis) + ' ') + clock(millis);
+}

@@ -1,0 +1,84 @@
+// The view Leases: the leases with their keys, and the locks and elections that they take part in.
+import {call, needsLogin, range} from './api.js';
+import {brief, decode, hexId, rangeOf} from './bytes.js';
+import {loginPrompt} from './dialog.js';
+import {address, count, counted, h, hint, panel, problem, repeat, table, update} from './dom.js';
+import {addressOf} from './keys.js';
+
+const ROWS = 25;
+const SHOWN_KEYS = 5;
+
+const keyLink = key =>
+  h('a.key', {href: addressOf({prefix: key.slice(0, key.lastIndexOf('/') + 1), key})}, brief(key, 80));
+const leaseLink = id => h('a.key.id', {href: address('leases', {id: hexId(id)})}, hexId(id));
+
+export function showLeases(view, signal) {
+  if (needsLogin()) return void view.append(loginPrompt('leases and locks'));
+  let visit = new AbortController();
+  signal.addEventListener('abort', () => visit.abort());
+  return parameters => {
+    visit.abort();
+    const {signal: left} = visit = new AbortController();
+    const id = /^-?[0-9a-f]{1,16}$/.test(parameters.get('id')) ? parameters.get('id') : null;
+    const first = Math.max(0, parseInt(parameters.get('from')) || 0);
+    // Leases whose keys are too many or not permitted are not asked for them again.
+    const keyProblems = new Map();
+    update(view, hint('Loading …'));
+    repeat(left, 3000, async () => {
+      const content = await page(id, first, keyProblems).catch(error => panel('Leases', null, problem(error)));
+      if (!left.aborted) update(view, content);
+    });
+  };
+}
+
+async function page(id, first, keyProblems) {
+  const ids = id ? [(id.startsWith('-') ? '-' : '') + BigInt('0x' + id.replace('-', ''))]
+    : ((await call('leases')).leases ?? []).map(lease => lease.ID);
+  const leases = await Promise.all(ids.slice(first, first + ROWS).map(each => readLease(each, keyProblems)));
+  // A lock or an election has one key for each client: its name, a slash, and the client's lease.
+  const names = new Set(leases.flatMap(lease => lease.keys.filter(key => key.endsWith('/' + hexId(lease.id)))
+    .map(key => key.slice(0, key.lastIndexOf('/')))));
+  const locks = await Promise.all([...names].sort().slice(0, ROWS).map(lockRow));
+  const isPart = id || ids.length > ROWS;
+  return [
+    panel('Locks and elections', isPart && h('span.hint', null, 'of the leases below'),
+      locks.length === 0 ? hint('No lease holds a lock or waits for one.')
+        : table(['Name', 'Holder (lease)', 'Value', 'Waiting, in this order'], locks)),
+    panel('Leases', null,
+      leases.length === 0 ? hint('There are no leases.')
+        : table(['Lease', '#Remaining', '#Granted', 'Keys'], leases.map(leaseRow)),
+      h('div.pages', null, h('span.hint', null, counted(ids.length, 'lease')),
+        (id || first > 0) && h('a', {href: '#leases'}, id ? 'All leases' : 'First page'),
+        first + ROWS < ids.length && h('a', {href: address('leases', {from: first + ROWS})}, 'Next page')))];
+}
+
+async function readLease(id, keyProblems) {
+  try {
+    const lease = await call('lease', {ID: id, keys: !keyProblems.has(id)}, {maxBytes: 1 << 20});
+    return {...lease, id, keys: (lease.keys ?? []).map(decode), keyProblem: keyProblems.get(id)};
+  } catch (error) {
+    if (keyProblems.has(id) || !(error.denied || error.tooLarge)) throw error;
+    keyProblems.set(id, error.denied ? 'You may not read its keys.' : 'It has too many keys to list.');
+    return readLease(id, keyProblems);
+  }
+}
+
+function leaseRow({id, TTL = 0, grantedTTL, keys, keyProblem}) {
+  return [leaseLink(id), TTL < 0 ? 'ended' : `${count(TTL)} s`, grantedTTL && `${count(grantedTTL)} s`,
+    h('div.items', null, keyProblem, keys.slice(0, SHOWN_KEYS).map(keyLink),
+      keys.length > SHOWN_KEYS && `and ${count(keys.length - SHOWN_KEYS)} more`)];
+}
+
+/** The client whose key is the oldest holds the lock. */
+async function lockRow(name) {
+  const title = h('a.key', {href: addressOf({prefix: name + '/'})}, brief(name, 80));
+  try {
+    const {kvs: [holder, ...waiting] = [], count: all} = await range(
+      {...rangeOf(name + '/'), sort_target: 'CREATE', sort_order: 'ASCEND', limit: 1 + SHOWN_KEYS});
+    const client = kv => kv.lease ? leaseLink(kv.lease) : keyLink(decode(kv.key));
+    return [title, holder && client(holder), h('span.key', null, brief(decode(holder?.value), 80)),
+      h('div.items', null, waiting.map(client), all > 1 + SHOWN_KEYS && `and ${count(all - 1 - SHOWN_KEYS)} more`)];
+  } catch (error) {
+    return [title, problem(error), '', ''];
+  }
+}

@@ -1,0 +1,144 @@
+// The view Load: charts of the last hour, the usage by prefix, and the slow requests.
+import {call, needsLogin} from './api.js';
+import {brief, decode, parse, show} from './bytes.js';
+import {
+  address, button, clock, count, counted, h, hint, panel, problem, repeat, rounded, size, table, update,
+} from './dom.js';
+import {addressOf} from './keys.js';
+import {cluster} from './members.js';
+import uPlot from './uplot.js';
+
+const HEIGHT = 170;
+const DASHED = [5, 4];
+const POWERS_OF_2 = Array.from({length: 50}, (unused, i) => 2 ** i);
+const milliseconds = value => rounded(value) + ' ms';
+
+/** A series has its name in the answer of the server, its label, its color, and its dashes. */
+const CHARTS = [
+  ['Requests per second', rounded, [
+    ['reads', 'reads', '--applied'], ['writes', 'writes', '--write'], ['failed', 'failed', '--bad', DASHED]]],
+  ['Latency', milliseconds, [
+    ['read50', 'read median', '--applied', DASHED], ['read99', 'read 99 %', '--applied'],
+    ['write50', 'write median', '--write', DASHED], ['write99', 'write 99 %', '--write']]],
+  ['Time to sync the log', milliseconds, [['sync50', 'median', '--good', DASHED], ['sync99', '99 %', '--good']]],
+  ['Size of the store', size, [['store', 'on disk', '--applied'], ['used', 'in use', '--good', DASHED]]],
+];
+
+const orDash = (format, value) => value == null ? '–' : format(value);
+const clockOfSeconds = seconds => clock(seconds * 1000);
+const color = name => () => getComputedStyle(document.documentElement).getPropertyValue(name);
+
+export function showLoad(view, signal) {
+  const state = h('div');
+  const slow = h('div', {id: 'slow'});
+  const usage = h('div', {id: 'usage'});
+  const boxes = CHARTS.map(() => h('div', {role: 'group'}));
+  let prefix = '';
+  view.append(state,
+    h('div.charts', null, CHARTS.map(([title], i) => panel(title, null, boxes[i]))),
+    panel('Usage by prefix', button('Measure again', () => showUsage()), usage),
+    panel('Slow requests', null, slow));
+  const charts = CHARTS.map((chart, i) => createChart(chart, boxes[i], signal));
+
+  async function showHistory() {
+    try {
+      const history = await call('load');
+      charts.forEach(draw => draw(history));
+      update(state, hint(`The load of ${cluster.self?.name ?? 'this member'} in the last hour, or since its start. `,
+        history.time.length === 0 ? 'The first values appear in a few seconds.' : 'Each point covers 5 seconds.'));
+    } catch (error) {
+      update(state, problem(error));
+    }
+  }
+
+  // A measurement scans the index, so it is not repeated without a request of the user.
+  async function showUsage() {
+    const asked = prefix;
+    update(usage, hint(needsLogin() ? 'Log in to see the usage.' : 'Measuring …'));
+    if (needsLogin()) return;
+    const content = await call('usage', {prefix: btoa(asked)}).then(answer => usageOf(asked, answer), problem);
+    if (asked === prefix) {
+      update(usage, asked && h('nav.path', {'aria-label': 'Prefix'},
+        h('a.key', {href: '#load'}, 'all keys'),
+        h('a.key', {href: addressOf({prefix: asked})}, brief(asked))), content);
+    }
+  }
+
+  repeat(signal, 2500, async () => {
+    await showHistory();
+    update(slow, await call('slow').then(slowRequests,
+      error => error.denied ? hint('Only users with the role root see slow requests.') : problem(error)));
+  });
+  return parameters => {
+    prefix = parse(parameters.get('prefix') ?? '');
+    showUsage();
+  };
+}
+
+/** Returns the function that draws a history. Without a pointer on the chart, the legend has the latest values. */
+function createChart([, format, series], box, signal) {
+  const axis = {stroke: color('--muted'), grid: {stroke: color('--line'), width: 1}, ticks: {show: false}};
+  const chart = new uPlot({
+    width: box.clientWidth,
+    height: HEIGHT,
+    legend: {markers: {dash: (plot, i) => series[i - 1]?.[3] ? 'dashed' : 'solid'}},
+    cursor: {drag: {x: false}, y: false},
+    scales: {
+      x: {range: (plot, min, max) => max === null ? [null, null] : [Math.min(min, max - 60), max]},
+      y: {range: (plot, min, max) => [0, max > 0 ? max * 1.1 : 1]},
+    },
+    axes: [
+      {...axis, space: 80, size: 28, values: (plot, times) => times.map(clockOfSeconds)},
+      {...axis, size: 68, values: (plot, values) => values.map(format), ...(format === size && {incrs: POWERS_OF_2})}],
+    series: [
+      {label: 'time', value: (plot, time) => orDash(clockOfSeconds, time ?? plot.data[0].at(-1))},
+      ...series.map(([, label, stroke, dash]) => ({
+        label, dash, stroke: color(stroke), width: 2,
+        // A value between two gaps has no line.
+        points: {show: false, size: 4, fill: color(stroke), filter: isolatedPoints},
+        value: (plot, value, i, at) => orDash(format, at === null ? plot.data[i].at(-1) : value),
+      }))],
+  }, [[], ...series.map(() => [])], box);
+  const resizing = new ResizeObserver(() => chart.setSize({width: box.clientWidth, height: HEIGHT}));
+  resizing.observe(box);
+  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => chart.redraw(), {signal});
+  signal.addEventListener('abort', () => {
+    resizing.disconnect();
+    chart.destroy();
+  });
+  return history => signal.aborted || chart.setData([history.time, ...series.map(([name]) => history[name])]);
+}
+
+function isolatedPoints(plot, series) {
+  const values = plot.data[series];
+  return [...values.keys()].filter(i => values[i] != null && values[i - 1] == null && values[i + 1] == null);
+}
+
+function usageOf(prefix, {groups = [], group_count, total = {}, window_millis, stopped_at}) {
+  if (groups.length === 0) return hint('There are no keys.');
+  const bytesOf = group => Number(group.bytes ?? 0) + Number(group.history_bytes ?? 0);
+  const figures = group => [
+    count(group.keys), size(group.bytes), size(group.history_bytes),
+    (window_millis > 0 ? 1000 * (group.writes ?? 0) / window_millis : 0).toFixed(1)];
+  const share = group =>
+    h('div.share', null, h('i.applied', {style: `width: ${100 * bytesOf(group) / bytesOf(total)}%`}));
+  const isFolder = name => name.endsWith('/') && name !== prefix;
+  const link = name => h('a.key',
+    {href: isFolder(name) ? address('load', {prefix: show(name)}) : addressOf({prefix, key: name})}, brief(name, 80));
+  return [
+    table(['Prefix or key', 'Share of the bytes', '#Keys', '#Current', '#History', '#Writes/s'], [
+      ...groups.map(group => [
+        link(decode(group.name)), share(group), ...figures(group)]),
+      [`Total of ${counted(group_count, 'group')}`, '', ...figures(total)]]),
+    stopped_at && hint(`The time sufficed only for the keys before ${brief(decode(stopped_at))}. Choose a prefix.`)];
+}
+
+function slowRequests({requests}) {
+  if (requests.length === 0) return hint('No request has taken longer than the setting slow-request.');
+  return table(['Time', 'Call', '#Duration', 'Longest stage', 'Keys', 'Client', '#Request', '#Response', 'Outcome'],
+    requests.map(request => [
+      clock(request.time), request.call, `${count(request.millis)} ms`,
+      `${request.stage}, ${count(request.stageMillis)} ms`,
+      h('span.key', null, request.key, request.rangeEnd && ` to ${request.rangeEnd}`),
+      `${request.user} ${request.address}`, size(request.requestBytes), size(request.responseBytes), request.outcome]));
+}

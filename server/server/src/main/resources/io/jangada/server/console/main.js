@@ -1,0 +1,58 @@
+// Selects the view by the address, and shows the session and the problems of the whole cluster.
+import {logOut, needsLogin, session, sessionEvents} from './api.js';
+import {showCluster} from './cluster.js';
+import {askForLogin} from './dialog.js';
+import {button, h, update} from './dom.js';
+import {showKeys} from './keys.js';
+import {showLeases} from './leases.js';
+import {showLoad} from './load.js';
+import {cluster, clusterEvents, followCluster} from './members.js';
+
+/** A view gets its element and a signal for its end. It may return a function that gets each new address. */
+const VIEWS = new Map([['cluster', showCluster], ['load', showLoad], ['keys', showKeys], ['leases', showLeases]]);
+
+let shown = null;
+
+function navigate() {
+  const [wanted, query] = location.hash.slice(1).split(/\?(.*)/s);
+  const name = VIEWS.has(wanted) ? wanted : 'cluster';
+  if (shown?.name !== name) {
+    shown?.end.abort();
+    document.getElementById('notice').textContent = '';
+    const end = new AbortController();
+    const view = h('div.view');
+    document.getElementById('view').replaceChildren(view);
+    shown = {name, end, visit: VIEWS.get(name)(view, end.signal)};
+  }
+  shown.visit?.(new URLSearchParams(query));
+  for (const link of document.querySelectorAll('header nav a')) {
+    link.ariaCurrent = link.hash === '#' + name ? 'page' : null;
+    if (link.ariaCurrent) document.title = `${link.textContent} · Jangada console`;
+  }
+}
+
+function showState() {
+  update(document.getElementById('session'),
+    h('span.hint', null, cluster.self && `Connected to ${cluster.self.name}`, session.user && ` as ${session.user}`),
+    needsLogin() && button('Log in', askForLogin), session.user && button('Log out', logOut));
+  update(document.getElementById('banner'), warning());
+}
+
+function warning() {
+  if (cluster.error) return `${cluster.error.message} The page shows the last known state, and keeps trying.`;
+  if (!cluster.self || cluster.leader) return null;
+  const voters = cluster.members.filter(member => member.voter).length;
+  return `There is no leader. An election needs ${Math.floor(voters / 2) + 1} of the ${voters} voters. `
+    + 'Until then, writes and logins fail, and the keys shown may be outdated.';
+}
+
+// A new user must not see the data of the previous one.
+sessionEvents.addEventListener('change', () => {
+  shown?.end.abort();
+  shown = null;
+  navigate();
+  showState();
+});
+clusterEvents.addEventListener('change', showState);
+window.addEventListener('hashchange', navigate);
+followCluster();

@@ -1,0 +1,412 @@
+package io.jangada.verify.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.jangada.etcd.auth.Permission;
+import io.jangada.etcd.mvcc.KeyValue;
+import io.jangada.etcd.rpc.AlarmRequest;
+import io.jangada.etcd.rpc.AlarmType;
+import io.jangada.etcd.rpc.AuthEnableRequest;
+import io.jangada.etcd.rpc.AuthGrpc;
+import io.jangada.etcd.rpc.AuthRoleAddRequest;
+import io.jangada.etcd.rpc.AuthRoleGrantPermissionRequest;
+import io.jangada.etcd.rpc.AuthUserAddRequest;
+import io.jangada.etcd.rpc.AuthUserGrantRoleRequest;
+import io.jangada.etcd.rpc.LeaseGrantRequest;
+import io.jangada.etcd.rpc.LeaseGrpc;
+import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.etcd.rpc.RequestOp;
+import io.jangada.etcd.rpc.TxnRequest;
+import io.jangada.server.client.ServerEndpoint;
+import io.jangada.verify.process.ChildProcess;
+import io.jangada.verify.process.FreePorts;
+import io.jangada.verify.process.StartScript;
+import io.jangada.verify.process.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Uses the console of {@code jangada dev} in a real browser, only with the keyboard. The steps share one cluster and
+ * one browser, because their starts take most of the time.
+ *
+ * <p>{@code -Dconsole.pictures=FOLDER} saves screenshots. {@code -Dconsole.keys=1000000} sets the number of keys.
+ */
+@Tag("slow")
+class ConsolePageTest {
+    private static final int KEYS = Integer.getInteger("console.keys", 5_000);
+    private static final String SCRIPT = "<script>window.ran=1</script>";
+    private static final String IMAGE = "<img src=x onerror='window.ran=1'>";
+    private static final String JSON = "{\"replicas\":3,\"id\":12345678901234567890,\"zones\":[\"a\",\"b\"]}";
+
+    private final Path folder;
+    private final int port = FreePorts.takeRange(22);
+    private final ServerEndpoint server = ServerEndpoint.parse("127.0.0.1:" + port, BrowserTab.LIMIT);
+
+    ConsolePageTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @Test
+    void aUserSeesAndChangesTheCluster() throws IOException {
+        Path browser = BrowserTab.program();
+        String options = "-XX:TieredStopAtLevel=1 -Djangada.password.rounds=5000" + (KEYS > 100_000 ? " -Xmx1g" : "");
+        try (ChildProcess dev = ChildProcess.start(
+                        StartScript.command("dev", "--base-port", Integer.toString(port), "--election-timeout", "2000"),
+                        folder,
+                        Map.of("JAVA_HOME", System.getProperty("java.home"), "JANGADA_JAVA_OPTS", options),
+                        folder.resolve("dev.log"));
+                BrowserTab tab = new BrowserTab(browser, folder)) {
+            Waiting.until("dev serves", BrowserTab.LIMIT, () -> dev.log().contains("Ctrl-C stops"), dev::log);
+            fill();
+            tab.open(dev.log().replaceFirst("(?s).*Console: (\\S+).*", "$1"));
+            tab.awaitText(".figures", "3 of 3");
+            browses(tab);
+            keysStayText(tab);
+            edits(tab);
+            showsLocks(tab);
+            showsLoad(tab);
+            actsOnTheCluster(tab);
+            fitsANarrowWindow(tab);
+            showsAFailover(tab);
+            createUsers();
+            tab.open("http://127.0.0.1:" + port + "/console/?again#keys");
+            limitsAUser(tab);
+            allowsRoot(tab);
+            assertThat(tab.errors()).isEmpty();
+        }
+    }
+
+    private void fill() {
+        for (int first = 0; first < KEYS; first += 125) {
+            TxnRequest.Builder batch = TxnRequest.newBuilder();
+            for (int i = first; i < first + 125; i++) {
+                batch.addSuccess(RequestOp.newBuilder().setRequestPut(putOf("/jobs/%07d".formatted(i), "queued")));
+            }
+            var unused = server.kv().txn(batch.build());
+        }
+        put("/app/config", "first");
+        put("/app/config", JSON);
+        put("/app/binary", "\0\1\r\n");
+        put("/secret/password", "swordfish");
+        put(SCRIPT, IMAGE);
+        put(IMAGE, SCRIPT);
+    }
+
+    private static PutRequest.Builder putOf(String key, String value) {
+        return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8(value));
+    }
+
+    private void put(String key, String value) {
+        var unused = server.kv().put(putOf(key, value).build());
+    }
+
+    private List<KeyValue> get(String key) {
+        return server.kv()
+                .range(RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .build())
+                .getKvsList();
+    }
+
+    private void browses(BrowserTab tab) throws IOException {
+        tab.press("header", "Keys");
+        tab.awaitText("#list", "/jobs/\t" + String.format(Locale.US, "%,d keys", KEYS));
+        tab.press("#list", "/jobs/");
+        tab.press("#list", "Next page");
+        tab.awaitText("#list", "0000099");
+        assertThat(tab.text("#list")).contains("0000050").doesNotContain("0000049", "0000100");
+        tab.type("prefix", "/app/");
+        tab.key("Enter", 13, "\r");
+        tab.press("#list", "config");
+        tab.awaitText("#value pre", "\n  \"id\": 12345678901234567890,\n");
+        put("/app/new", "x");
+        tab.awaitText("#changes", "/app/new");
+        tab.awaitText("#list", "new");
+        tab.picture("keys");
+        tab.press("#value", "1");
+        tab.awaitText("#value pre", "first");
+        tab.press("#value", "Hex");
+        tab.awaitText("#value pre", "66 69 72 73 74");
+    }
+
+    private void keysStayText(BrowserTab tab) {
+        tab.press("#list", "all keys");
+        tab.press("#list", IMAGE);
+        tab.awaitText("#value pre", SCRIPT);
+        tab.press("#list", "<script>window.ran=1</");
+        tab.press("#list", "script>");
+        tab.awaitText("#value h2", SCRIPT);
+        tab.awaitText("#value pre", IMAGE);
+        assertThat(tab.evaluate("[window.ran, document.querySelectorAll('main :is(script, img)').length]"))
+                .isEqualTo(",0");
+    }
+
+    private void edits(BrowserTab tab) throws IOException {
+        tab.evaluate("location.hash = 'keys?prefix=/app/&key=/app/new'");
+        tab.awaitText("#value h2", "/app/new");
+        tab.press("#value", "Edit…");
+        tab.type("value", "canceled");
+        tab.key("Escape", 27, "");
+        tab.press("#value", "Edit…");
+        tab.type("value", "mine");
+        put("/app/new", "of another client");
+        tab.press("dialog", "Save");
+        tab.awaitText("dialog", "another client has changed the key");
+        tab.picture("dialog");
+        tab.press("dialog", "Cancel");
+        tab.awaitText("#value pre", "of another client");
+        tab.press("#value", "Edit…");
+        tab.type("value", "olá");
+        tab.confirm("Save");
+        assertThat(get("/app/new").get(0).getValue().toStringUtf8()).isEqualTo("olá");
+        assertThat(get("/app/new").get(0).getVersion()).isEqualTo(3);
+        tab.awaitText("#value pre", "olá");
+        tab.press("#value", "Delete…");
+        tab.confirm("Delete");
+        assertThat(get("/app/new")).isEmpty();
+
+        tab.press("#list", "binary");
+        tab.awaitText("#value pre", "00 01 0d 0a");
+        tab.press("#value", "Edit…");
+        tab.confirm("Save");
+        assertThat(get("/app/binary").get(0).getValue().toStringUtf8()).isEqualTo("\0\1\r\n");
+        tab.press("main", "New key…");
+        tab.type("key", "/app/\\x00a");
+        tab.confirm("Save");
+        assertThat(get("/app/\0a")).hasSize(1);
+        tab.awaitText("#value h2", "/app/\\x00a");
+    }
+
+    private void showsLocks(BrowserTab tab) throws IOException {
+        // The second lease has the lower key, but the first one has waited longer.
+        for (long id : new long[] {0x7fff_0000_0000_00b1L, 0x7fff_0000_0000_00a1L}) {
+            var lease = LeaseGrpc.newBlockingStub(server.channel())
+                    .leaseGrant(LeaseGrantRequest.newBuilder()
+                            .setID(id)
+                            .setTTL(3600)
+                            .build());
+            var unused = server.kv()
+                    .put(putOf("/locks/deploy/" + Long.toHexString(id), "")
+                            .setLease(lease.getID())
+                            .build());
+        }
+        tab.press("header", "Leases");
+        tab.awaitText("main", "2 leases");
+        assertThat(tab.text("tbody")).containsSubsequence("/locks/deploy", "7fff0000000000b1", "7fff0000000000a1");
+        tab.picture("leases");
+    }
+
+    private void showsLoad(BrowserTab tab) throws IOException {
+        tab.show(1280, 1000, "light");
+        tab.press("header", "Load");
+        tab.awaitText("#usage", "/jobs/");
+        tab.await("fetch('api/load', {method: 'POST'}).then(r => r.json()).then(h => h.writes.some(rate => rate > 0))");
+        tab.awaitText(".charts .panel:last-child .u-legend", "B");
+        tab.picture("load");
+        tab.show(1280, 760, "light");
+    }
+
+    private void actsOnTheCluster(BrowserTab tab) throws IOException {
+        tab.press("header", "Cluster");
+        // The page uses n1, so the transfers begin both at a follower and at the leader.
+        for (String name : List.of("n2", "n1", "n3", "n1")) {
+            tab.awaitText(".figures", "3 of 3");
+            if (!tab.text("#leader").equals(name)) {
+                tab.press(member(name), "Make leader");
+                tab.confirm("Transfer leadership");
+                tab.awaitText("#leader", name);
+            }
+        }
+        for (AlarmRequest.AlarmAction action :
+                List.of(AlarmRequest.AlarmAction.ACTIVATE, AlarmRequest.AlarmAction.DEACTIVATE)) {
+            var unused = server.maintenance()
+                    .alarm(AlarmRequest.newBuilder()
+                            .setAction(action)
+                            .setAlarm(AlarmType.NOSPACE)
+                            .build());
+            tab.awaitText(".timeline", action == AlarmRequest.AlarmAction.ACTIVATE ? "is raised" : "is cleared");
+        }
+        tab.press("main", "Compact…");
+        tab.confirm("Compact");
+        tab.press("main", "Download backup…");
+        tab.confirm("Download");
+        Path backup = folder.resolve("downloads").resolve(tab.text("#notice").replaceFirst(".* (\\S+backup) .*", "$1"));
+        Waiting.until("the download", BrowserTab.LIMIT, () -> Files.exists(backup), backup::toString);
+        ChildProcess.Finished status = ChildProcess.run(
+                StartScript.command("snapshot", "status", backup.toString()), folder, "", BrowserTab.LIMIT);
+        assertThat(status.exitCode()).as(status.output()).isZero();
+        tab.evaluate("location.hash = 'keys?key=/app/config'");
+        tab.awaitText("#value", "Older ones are compacted");
+    }
+
+    private static String member(String name) {
+        return "[data-name=" + name + "]";
+    }
+
+    private void fitsANarrowWindow(BrowserTab tab) throws IOException {
+        tab.show(375, 1100, "dark");
+        for (String view : List.of("Load", "Keys", "Leases", "Cluster")) {
+            tab.press("header", view);
+            tab.awaitText("main", view.equals("Cluster") ? "Timeline" : view.equals("Leases") ? "/locks/" : "/jobs/");
+            tab.picture("narrow-" + view);
+            assertThat(tab.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+                    .as(view)
+                    .isEqualTo("true");
+        }
+        assertThat(tab.evaluate("getComputedStyle(document.body).backgroundColor"))
+                .isEqualTo("rgb(16, 22, 27)");
+        tab.show(1280, 760, "light");
+    }
+
+    private static void command(BrowserTab tab, String name, String verb) {
+        tab.press(member(name), verb);
+        tab.confirm(verb);
+    }
+
+    /** Stops the node that has served the page, and then pauses another one, so that there is no majority. */
+    private void showsAFailover(BrowserTab tab) throws IOException {
+        command(tab, "n1", "Stop");
+        tab.awaitText(member("n1"), "Stopped");
+        tab.await("/^n[23]$/.test(document.getElementById('leader').innerText)");
+        String leader = tab.text("#leader");
+        tab.awaitText(".timeline", leader + " is the leader of term " + tab.text(".figures :nth-child(2) dd"));
+        ServerEndpoint survivor = ServerEndpoint.parse("127.0.0.1:" + (port + 10), BrowserTab.LIMIT);
+        for (int i = 0; i < 12; i++) {
+            var unused = survivor.kv().put(putOf("/app/count", "" + i).build());
+        }
+        tab.await("document.querySelectorAll('[data-name=n1] .cells .missing').length >= 12");
+        tab.picture("cluster");
+
+        command(tab, leader, "Pause");
+        tab.awaitText("#banner", "There is no leader");
+        tab.picture("no-leader");
+        tab.evaluate("location.hash = 'keys?key=/secret/password'");
+        tab.awaitText("#value pre", "swordfish");
+        ServerEndpoint last =
+                ServerEndpoint.parse("127.0.0.1:" + (port + (leader.equals("n2") ? 20 : 10)), Duration.ofSeconds(2));
+        RangeRequest needsLeader = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(SCRIPT))
+                .build();
+        assertThatThrownBy(() -> last.kv().range(needsLeader)).isInstanceOf(StatusRuntimeException.class);
+        tab.press("header", "Load");
+        tab.awaitText("#slow", SCRIPT);
+        tab.evaluate("document.getElementById('slow').scrollIntoView()");
+        tab.picture("slow");
+        tab.press("header", "Cluster");
+        command(tab, leader, "Resume");
+        command(tab, "n1", "Start");
+        tab.awaitText(".figures", "3 of 3");
+        tab.await("!document.querySelector('.cells .missing') && !document.getElementById('banner').innerText");
+    }
+
+    private void createUsers() {
+        AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(server.channel());
+        for (String name : List.of("root", "guest", "reader")) {
+            Objects.requireNonNull(auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(name)
+                    .setPassword(name + "-password")
+                    .build()));
+            Objects.requireNonNull(
+                    auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build()));
+            Objects.requireNonNull(auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(name)
+                    .setRole(name)
+                    .build()));
+        }
+        Objects.requireNonNull(auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                .setName("reader")
+                .setPerm(Permission.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("/app/"))
+                        .setRangeEnd(ByteString.copyFromUtf8("/app0")))
+                .build()));
+        Objects.requireNonNull(auth.authEnable(AuthEnableRequest.getDefaultInstance()));
+    }
+
+    private static void logIn(BrowserTab tab, String user) {
+        tab.press("header", "Log in");
+        tab.type("user", user);
+        tab.type("password", user + "-password");
+        tab.confirm("Log in");
+        tab.awaitText("header", " as " + user);
+    }
+
+    private static void isDenied(BrowserTab tab, String verb) {
+        tab.press("dialog", verb);
+        tab.awaitText("dialog", "Permission denied");
+        tab.press("dialog", "Cancel");
+    }
+
+    private void limitsAUser(BrowserTab tab) throws IOException {
+        tab.awaitText("main", "Log in to see keys");
+        tab.press("main", "Log in");
+        tab.type("user", "guest");
+        tab.type("password", "wrong");
+        tab.key("Enter", 13, "\r");
+        tab.awaitText("dialog", "invalid user ID or password");
+        tab.press("dialog", "Cancel");
+        logIn(tab, "guest");
+        tab.evaluate("location.hash = 'keys?key=/secret/password'");
+        tab.awaitText("#list", "Your roles may read no keys");
+        tab.awaitText("#value", "Permission denied");
+        tab.awaitText("#changes", "ermission denied");
+        assertThat(tab.text("main")).doesNotContain("/jobs", "swordfish");
+        tab.press("main", "New key…");
+        tab.type("key", "mine");
+        isDenied(tab, "Save");
+        tab.press("header", "Leases");
+        tab.awaitText("main", "You may not read its keys");
+        assertThat(tab.text("main")).doesNotContain("/locks");
+        tab.press("header", "Load");
+        tab.awaitText("#usage", "Permission denied");
+        tab.awaitText("#slow", "Only users with the role root");
+        tab.press("header", "Cluster");
+        tab.press("main", "Make leader");
+        isDenied(tab, "Transfer leadership");
+        tab.press("main", "Compact…");
+        isDenied(tab, "Compact");
+        tab.press("main", "Download backup…");
+        isDenied(tab, "Download");
+        assertThat(tab.text(member("n1"))).doesNotContain("Stop", "Pause");
+        assertThat(tab.evaluate("import('./api.js').then(api => Object.keys(api.session))"))
+                .contains("user")
+                .doesNotContain("secret");
+
+        tab.press("header", "Log out");
+        logIn(tab, "reader");
+        tab.press("header", "Keys");
+        tab.press("#list", "/app/");
+        tab.press("#list", "config");
+        tab.press("#value", "Edit…");
+        isDenied(tab, "Save");
+        tab.press("header", "Log out");
+        tab.awaitText("main", "Log in to see keys");
+    }
+
+    private void allowsRoot(BrowserTab tab) {
+        logIn(tab, "root");
+        tab.press("#list", "all keys");
+        tab.awaitText("#list", "/secret/");
+        tab.press("header", "Cluster");
+        for (String name : List.of("n2", "n3")) {
+            if (!tab.text("#leader").equals(name)) {
+                tab.press(member(name), "Make leader");
+                tab.confirm("Transfer leadership");
+                tab.awaitText("#leader", name);
+            }
+        }
+        tab.awaitText(member("n1"), "Pause");
+    }
+}
