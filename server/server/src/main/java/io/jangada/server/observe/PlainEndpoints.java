@@ -3,6 +3,7 @@ package io.jangada.server.observe;
 import com.google.gson.JsonObject;
 import io.jangada.server.api.ApiVersion;
 import io.jangada.server.api.Backend;
+import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import java.util.HashMap;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class PlainEndpoints {
-    private static final String METRICS = "/metrics";
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /** Load balancers check the health with OPTIONS, so it gets the same response as GET. */
@@ -32,16 +32,21 @@ public final class PlainEndpoints {
     /** The memory with which a response begins. It is charged in full while it is sent. */
     private static final long RESPONSE_BYTES = 10 << 10;
 
+    /** The further memory of a request that waits for the metrics. It is charged without a check. */
     private static final long METRICS_BYTES = 128 << 10;
 
     private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
 
     public PlainEndpoints(Backend backend, ServerActivity activity) {
         endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
-        endpoints.put(METRICS, exchange -> activity.metrics()
-                .thenApply(text -> new Response(200, METRICS_TYPE, text, Map.of())));
+        endpoints.put("/metrics", exchange -> metrics(exchange, activity));
         endpoints.put("/health", new HealthEndpoint(backend)::check);
         new HealthProbes(backend).addTo(endpoints);
+    }
+
+    private static CompletableFuture<Response> metrics(Exchange exchange, ServerActivity activity) {
+        exchange.charge().add(ClientBudget.Use.WORK, METRICS_BYTES);
+        return activity.metrics().thenApply(text -> new Response(200, METRICS_TYPE, text, Map.of()));
     }
 
     private static String version() {
@@ -58,9 +63,8 @@ public final class PlainEndpoints {
             return null;
         }
         if (METHODS.contains(exchange.method())) {
-            long bytes = exchange.path().equals(METRICS) ? METRICS_BYTES : RESPONSE_BYTES;
             // A connection gets one response also while memory is short, but not many unread ones.
-            exchange.charge().withWork(bytes, () -> exchange.respond(endpoint.apply(exchange)));
+            exchange.charge().withWork(RESPONSE_BYTES, () -> exchange.respond(endpoint.apply(exchange)));
         } else {
             exchange.respond(Response.methodNotAllowed("GET"));
         }
