@@ -9,6 +9,7 @@ import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.data.ForcedRecovery;
+import io.jangada.server.data.RevisionBump;
 import io.jangada.storage.ForcedMembership;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -66,14 +67,22 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
+    @CommandLine.Mixin
+    private BumpOptions bumpOptions = new BumpOptions();
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     @Override
     public Integer call() throws IOException {
+        RevisionBump bump = bumpOptions.bump();
         try (ForcedRecovery recovery = ForcedRecovery.open(folder)) {
             Membership after = recovery.of(members);
             print(recovery, after);
+            out().println(
+                            bump.isNone()
+                                    ? BumpOptions.WARNING + "add " + BumpOptions.EXAMPLE + "."
+                                    : "The revision rises by " + bump.amount() + ", and all history is compacted.");
             if (dryRun) {
                 out().println("This was a dry run: nothing was changed.");
                 return ExitCode.OK;
@@ -83,6 +92,9 @@ final class RecoverCommand implements Callable<Integer> {
                 return ExitCode.FAILED;
             }
             ForcedMembership.Survivor done = recovery.force(after);
+            if (!bump.isNone()) {
+                out().println("The cluster continues at revision " + recovery.raise(done, bump) + ".");
+            }
             out().println("Done: entry " + done.lastIndex() + " of term " + done.lastTerm()
                     + " contains the new membership. Start the server as usual, then add members"
                     + " (jangada member add).");

@@ -76,6 +76,7 @@ class CommandLineTest {
                 "snapshot",
                 "snapshot save",
                 "snapshot status",
+                "snapshot convert",
                 "snapshot restore",
                 "log",
                 "log verify",

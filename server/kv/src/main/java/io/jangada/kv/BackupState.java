@@ -1,10 +1,12 @@
 package io.jangada.kv;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.kv.mvcc.StateRecords;
 import io.jangada.kv.mvcc.StateWriter;
 import io.jangada.kv.mvcc.View;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.function.BiConsumer;
 
 /** The state of a store at one moment, for a backup. The disk keeps this state until the object is closed. */
 public final class BackupState implements StateSnapshot {
@@ -29,6 +31,16 @@ public final class BackupState implements StateSnapshot {
 
     public long revision() {
         return view.meta().revision();
+    }
+
+    /** Returns the oldest revision that can be read; −1 before the first compaction. */
+    public long compactRevision() {
+        return view.meta().compactRevision();
+    }
+
+    /** Passes key and value of each record that {@link #writeTo} writes to the receiver. */
+    public void forEachRecord(BiConsumer<byte[], byte[]> receiver) throws IOException {
+        new StateRecords(view, receiver::accept).sendBackup();
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
@@ -53,7 +54,16 @@ public final class TestMember implements AutoCloseable {
                 new MembershipRequests(node, watch),
                 new ReadPool(1, 1),
                 new AccessControl(store, Tokens.of(TokenSettings.simple(second), budget), true),
-                new ServerLimits(second, second, 1_000_000, 100, second, WebOrigins.NONE, quotaBytes, 128),
+                new ServerLimits(
+                        second,
+                        second,
+                        1_000_000,
+                        100,
+                        second,
+                        WebOrigins.NONE,
+                        quotaBytes,
+                        128,
+                        BackupSettings.DEFAULT),
                 budget,
                 Timing.DEFAULT);
     }

@@ -30,10 +30,15 @@ public final class StateRecords {
         void accept(byte[] key, byte[] value) throws IOException;
     }
 
-    StateRecords(View view, Receiver receiver) {
+    public StateRecords(View view, Receiver receiver) {
         this.view = view;
         this.receiver = receiver;
         this.compactRevision = view.meta().compactRevision();
+    }
+
+    /** Passes on the records of a backup. */
+    public void sendBackup() throws IOException {
+        sendUpTo(RecordKeys.TOKEN_KEY);
     }
 
     /** Passes on all records before this key. Keeps one value in memory. */

@@ -47,6 +47,7 @@ import io.jangada.kv.model.KvException;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.FirstUserCheck;
+import io.jangada.server.auth.HashedPasswords;
 import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
@@ -64,6 +65,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final AccessControl access;
     private final FirstUserCheck firstUser;
     private final Passwords passwords;
+    private final HashedPasswords hashedPasswords;
     private final Logins logins;
     private final EtcdHeaders headers;
     private final Commands commands;
@@ -74,6 +76,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.access = backend.access();
         this.firstUser = new FirstUserCheck(backend.store(), backend.clusterView());
         this.passwords = new Passwords(backend.budget());
+        this.hashedPasswords = new HashedPasswords(backend.clusterView());
         this.logins = new Logins(access, passwords);
         this.headers = headers;
         this.commands = commands;
@@ -191,12 +194,13 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         call.step(() -> {
             access.requireRoot(call.caller());
             Passwords.requireShort(request.getName());
-            require(request.getHashedPassword().isEmpty(), ServerError.HASHED_PASSWORD);
             boolean noPassword = request.getOptions().getNoPassword();
-            require(!noPassword || request.getPassword().isEmpty(), ServerError.PASSWORD_AND_NO_PASSWORD);
+            boolean given = !request.getPassword().isEmpty()
+                    || !request.getHashedPassword().isEmpty();
+            require(!noPassword || !given, ServerError.PASSWORD_AND_NO_PASSWORD);
             CompletableFuture<String> hashed = noPassword
                     ? CompletableFuture.completedFuture("")
-                    : passwords.hash(request.getPassword(), LoginConnection.current());
+                    : hash(request.getPassword(), request.getHashedPassword(), call);
             execute(
                     call,
                     hashed.thenApply(hash -> new AuthRequest.AddUser(request.getName(), hash)),
@@ -210,8 +214,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         UnaryCall<AuthUserChangePasswordResponse> call = UnaryCall.beginWaiting("user passwd", observer, limits);
         call.step(() -> {
             access.requireRoot(call.caller());
-            require(request.getHashedPassword().isEmpty(), ServerError.HASHED_PASSWORD);
-            CompletableFuture<String> hashed = passwords.hash(request.getPassword(), LoginConnection.current());
+            CompletableFuture<String> hashed = hash(request.getPassword(), request.getHashedPassword(), call);
             execute(
                     call,
                     commands.readBarrier(call).thenCombine(hashed, (index, hash) -> {
@@ -224,6 +227,14 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                             .setHeader(header)
                             .build());
         });
+    }
+
+    private CompletableFuture<String> hash(String password, String hashed, UnaryCall<?> call) {
+        if (hashed.isEmpty()) {
+            return passwords.hash(password, LoginConnection.current());
+        }
+        require(password.isEmpty(), ServerError.HASHED_PASSWORD);
+        return hashedPasswords.decode(hashed, call.eventLoop());
     }
 
     private static void require(boolean holds, ServerError otherwise) {

@@ -8,8 +8,13 @@ import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.config.BackupSettings;
 import io.jangada.server.data.BackupHeader;
 import io.jangada.server.data.BackupWriter;
+import io.jangada.server.etcdfile.EtcdExport;
+import io.jangada.server.etcdfile.Progress;
+import io.jangada.server.etcdfile.Scratch;
+import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerError;
@@ -17,8 +22,10 @@ import io.jangada.server.net.ServerException;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,12 +42,18 @@ final class Backups {
     /** The connection is considered lost if the client reads nothing for this time. */
     private static final long STALL_NANOS = Duration.ofSeconds(60).toNanos();
 
+    private static final long SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
+    /** The temporary files leave this much space above the reserve, so that the node keeps accepting writes. */
+    private static final long MARGIN_BYTES = 256 << 20;
+
     private final KeyValueStore store;
+    private final BackupSettings settings;
     private final ClusterView clusterView;
     private final EtcdHeaders headers;
     private final Semaphore free = new Semaphore(Limit.BACKUPS.value());
 
-    Backups(KeyValueStore store, ClusterView clusterView, EtcdHeaders headers) {
+    Backups(KeyValueStore store, ClusterView clusterView, EtcdHeaders headers, BackupSettings settings) {
+        this.settings = settings;
         this.store = store;
         this.clusterView = clusterView;
         this.headers = headers;
@@ -71,7 +84,11 @@ final class Backups {
 
     private void run(BlobStream blobs) {
         try {
-            write(blobs);
+            if (settings.forEtcd()) {
+                writeForEtcd(blobs);
+            } else {
+                write(blobs);
+            }
             blobs.end(null);
         } catch (ClientGoneException e) {
             LOG.info("backup canceled: {}", e.getMessage());
@@ -97,6 +114,26 @@ final class Backups {
         }
     }
 
+    /** The file can start only when its size is known. Until then, empty messages show that this member works. */
+    private void writeForEtcd(BlobStream blobs) throws ClientGoneException {
+        Scratch.Place scratch = new Scratch.Place(settings.folder(), settings.reserveBytes() + MARGIN_BYTES);
+        try (EtcdExport export = new EtcdExport(scratch, Map.of());
+                BackupState state = hold()) {
+            state.forEachRecord(export.andThen((key, value) -> blobs.keepAlive()));
+            Progress progress = (step, done, total) -> blobs.keepAlive();
+            export.write(state.appliedIndex(), state.revision(), state.compactRevision(), blobs, progress)
+                    .forEach(note -> LOG.warn("the backup in etcd's format is limited: {}", note));
+            LOG.info("sent a backup of revision {} with {} bytes in etcd's format", state.revision(), blobs.sent);
+        } catch (IOException | UncheckedIOException e) {
+            if ((e instanceof UncheckedIOException ? e.getCause() : e) instanceof ClientGoneException gone) {
+                throw gone;
+            }
+            LOG.warn("cannot send a backup in etcd's format: {}", e.getMessage());
+            throw new ExplainedException(Status.FAILED_PRECONDITION.withDescription(
+                    "etcdserver: cannot create a backup in etcd's format: " + e.getMessage()));
+        }
+    }
+
     private BackupState hold() {
         try {
             return store.backup();
@@ -116,6 +153,7 @@ final class Backups {
         private byte[] blob = new byte[BLOB_BYTES];
         private int filled;
         private long sent;
+        private long sentNanos = System.nanoTime();
         private boolean ready;
         private boolean cancelled;
 
@@ -165,10 +203,25 @@ final class Backups {
 
         @Override
         public void flush() throws IOException {
-            if (filled == 0) {
-                return;
+            if (filled > 0) {
+                send();
             }
+        }
+
+        /** Sends a message, which can be empty, if the previous one is a second old. */
+        void keepAlive() {
+            try {
+                if (System.nanoTime() - sentNanos >= SILENCE_NANOS) {
+                    send();
+                }
+            } catch (ClientGoneException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private void send() throws ClientGoneException {
             awaitReady();
+            sentNanos = System.nanoTime();
             SnapshotResponse message = SnapshotResponse.newBuilder()
                     .setHeader(headers.at(0))
                     .setBlob(UnsafeByteOperations.unsafeWrap(blob, 0, filled))

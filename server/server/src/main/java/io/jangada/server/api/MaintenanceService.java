@@ -65,7 +65,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.limits = limits;
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
-        this.backups = new Backups(backend.store(), backend.clusterView(), headers);
+        this.backups = new Backups(
+                backend.store(),
+                backend.clusterView(),
+                headers,
+                backend.limits().backups());
         this.wholeStoreReads = backend.readPool().wholeStore();
         this.reads = new StoreReads(backend.readPool());
         this.alarms = backend.alarms();

@@ -16,6 +16,8 @@ public enum ClusterFeature {
     STATE_MARKS(1),
     /** The commands for users, roles and permissions. */
     USERS(2),
+    /** Passwords with bcrypt hashes. */
+    BCRYPT(5),
     /** Snapshots that consist of the files of the store, in which values are ordered by revision. */
     SNAPSHOT_FILES(4),
     /** Commands of more than 2 MiB. Older members reject them, and close the connection at a large one. */

@@ -84,7 +84,7 @@ public final class ConfigReader {
                 given(Setting.JOIN) ? urls(Setting.JOIN, HttpUrl::parseInput) : List.of(),
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 timing(),
-                limits(),
+                limits(dataDir),
                 new SecuritySettings(
                         tls.clients(listeners),
                         tls.peers(listenPeers, advertisedPeer),
@@ -228,7 +228,7 @@ public final class ConfigReader {
         }
     }
 
-    private ServerLimits limits() {
+    private ServerLimits limits(Path dataDir) {
         return new ServerLimits(
                 Duration.ofMillis(number(Setting.REQUEST_TIMEOUT, 1, 3_600_000)),
                 Duration.ofMillis(number(Setting.SLOW_REQUEST, 0, 3_600_000)),
@@ -241,7 +241,11 @@ public final class ConfigReader {
                 given(Setting.CORS) ? parse(Setting.CORS, text(Setting.CORS), WebOrigins::parse) : WebOrigins.NONE,
                 // In etcd, a negative number disables the quota.
                 Math.max(0, number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE)),
-                (int) number(Setting.MAX_TXN_OPS, 1, Integer.MAX_VALUE));
+                (int) number(Setting.MAX_TXN_OPS, 1, Integer.MAX_VALUE),
+                new BackupSettings(
+                        parse(Setting.BACKUP_FORMAT, text(Setting.BACKUP_FORMAT), BackupSettings::isForEtcd),
+                        dataDir,
+                        number(Setting.DISK_RESERVE, 0, 1L << 50)));
     }
 
     boolean given(Setting setting) {

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param webOrigins the web pages whose requests are accepted
  * @param quotaBytes the size of the store above which the cluster rejects puts; 0 without a quota
  * @param maxTxnOps the maximum number of comparisons of a transaction, and of operations in each branch
+ * @param backups the format of backups, and the limit of their temporary files
  */
 public record ServerLimits(
         Duration requestTimeout,
@@ -22,7 +23,8 @@ public record ServerLimits(
         Duration watchProgressInterval,
         WebOrigins webOrigins,
         long quotaBytes,
-        int maxTxnOps) {
+        int maxTxnOps,
+        BackupSettings backups) {
     /** The highest value of {@link #maxRequestBytes}. */
     public static final int MAX_REQUEST_BYTES = 32 << 20;
 }

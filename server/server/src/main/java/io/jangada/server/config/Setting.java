@@ -145,6 +145,8 @@ public enum Setting {
     SNAPSHOT_CATCHUP_ENTRIES(
             "snapshot-catchup-entries", "ENTRIES", "10000", "Log entries kept after a snapshot for slow members."),
     MAX_SNAPSHOTS("max-snapshots", "COUNT", "2", "Snapshots kept, in addition to one that is being sent."),
+    BACKUP_FORMAT(
+            "backup-format", "jangada|etcd", "jangada", "Format of the backups that clients such as etcdctl save."),
     DISK_RESERVE(
             "disk-reserve",
             "BYTES",

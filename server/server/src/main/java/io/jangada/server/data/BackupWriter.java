@@ -1,5 +1,6 @@
 package io.jangada.server.data;
 
+import io.jangada.api.StateSnapshot;
 import io.jangada.storage.Fingerprint;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,10 +26,11 @@ public final class BackupWriter {
         this.headerChecksum = header.checksum();
     }
 
-    /** Writes the state to a stream. */
+    /** Writes the state to a stream. Its creator closes the source. */
     @FunctionalInterface
-    public interface Content {
-        void writeTo(OutputStream out) throws IOException;
+    public interface Content extends StateSnapshot {
+        @Override
+        default void close() {}
     }
 
     /** Writes a complete backup. Flushes the target but does not close it. */

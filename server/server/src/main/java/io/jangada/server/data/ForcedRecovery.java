@@ -4,6 +4,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.StartException;
@@ -143,6 +144,22 @@ public final class ForcedRecovery implements AutoCloseable {
             throw new StartException(
                     "cannot write the membership to " + folder.path() + ": " + e.getMessage()
                             + ". It may or may not have been written. Check the folder with --dry-run",
+                    e);
+        }
+    }
+
+    /**
+     * Raises the revision and returns it. This writes a snapshot of the whole store.
+     *
+     * @param forced the result of {@link #force}
+     */
+    public long raise(ForcedMembership.Survivor forced, RevisionBump bump) {
+        try {
+            return RaisedSnapshot.write(folder, forced, bump);
+        } catch (IOException | EngineException e) {
+            throw new StartException(
+                    "the membership was written to " + folder.path() + ", but the revision may not be raised: "
+                            + e.getMessage() + ". Fix the cause, and repeat the command before you start the server",
                     e);
         }
     }

@@ -1,6 +1,5 @@
 package io.jangada.server.data;
 
-import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.LogBase;
 import io.jangada.server.cluster.Identity;
@@ -10,7 +9,6 @@ import io.jangada.storage.LogIdentity;
 import io.jangada.storage.NodeFolder;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -164,19 +162,7 @@ public final class Restoration {
         long index = Math.max(1, header.index());
         long term = Math.max(1, header.term());
         LogIdentity owner = new LogIdentity(self.cluster(), self.self());
-        NodeFolder.create(path, owner, new LogBase(index, term, true), self.initial(), new Content(content));
-    }
-
-    private record Content(BackupWriter.Content content) implements StateSnapshot {
-        @Override
-        public void writeTo(OutputStream out) throws IOException {
-            content.writeTo(out);
-        }
-
-        @Override
-        public void close() {
-            // The caller closes the file.
-        }
+        NodeFolder.create(path, owner, new LogBase(index, term, true), self.initial(), content);
     }
 
     private static void undo(DataFolder folder, @Nullable Path made, boolean locked) throws IOException {

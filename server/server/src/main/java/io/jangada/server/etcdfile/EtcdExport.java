@@ -151,7 +151,7 @@ public final class EtcdExport implements BiConsumer<byte[], byte[]>, Closeable {
 
     private void addRows(BoltWriter.Tree tree, Progress progress) throws IOException {
         lastRevision = 1;
-        rows.forEach(tree.onlyCounts() ? Progress.NONE : progress, "Writing the file", (key, stored) -> {
+        rows.forEach(progress, tree.onlyCounts() ? "Counting the pages" : "Writing the file", (key, stored) -> {
             ByteBuffer position = ByteBuffer.wrap(stored);
             int length = position.getInt();
             long offset = position.getLong();

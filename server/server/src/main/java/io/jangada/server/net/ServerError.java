@@ -56,8 +56,8 @@ public enum ServerError {
             "etcdserver: the user name or the password has more than 4096 characters. Use a shorter one"),
     HASHED_PASSWORD(
             Status.Code.INVALID_ARGUMENT,
-            "etcdserver: the field hashedPassword is not supported, because this server does not use bcrypt. Send the"
-                    + " password in the field password"),
+            "etcdserver: the field hashedPassword must contain the Base64 of a bcrypt hash with a cost of at most 14,"
+                    + " and the field password must then be empty"),
     PASSWORD_AND_NO_PASSWORD(
             Status.Code.INVALID_ARGUMENT,
             "etcdserver: the request has a password and the option no_password. Remove one of them"),

@@ -27,6 +27,8 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.BackupState;
+import io.jangada.server.auth.PasswordHash;
+import io.jangada.server.cluster.ClusterFeature;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +37,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -253,7 +256,7 @@ class AuthServiceTest {
                 .hasMessageContainingAll("INVALID_ARGUMENT", "no_password");
         assertThatThrownBy(() ->
                         auth.userAdd(robot.toBuilder().setHashedPassword("JDJh").build()))
-                .hasMessageContainingAll("INVALID_ARGUMENT", "hashedPassword");
+                .hasMessageContainingAll("INVALID_ARGUMENT", "no_password");
         auth.userAdd(robot);
         assertThatThrownBy(() -> auth.userChangePassword(
                         passwordOf("robot").setPassword("pw").build()))
@@ -264,6 +267,26 @@ class AuthServiceTest {
         new TestUsers(port);
         assertError(() -> login("u", ""), LOGIN_FAILED);
         assertThat(login("u", "pw")).isNotEmpty();
+    }
+
+    @Test
+    void aBcryptHashIsAcceptedWhenAllMembersCanCheckIt() {
+        addUser("u", "pw");
+        String longest = "ü".repeat(36);
+        String hash = PasswordHash.bcryptOf(longest);
+        assertThatThrownBy(() -> changeToHash(hash)).hasMessageContainingAll("FAILED_PRECONDITION", "n1, n2");
+        port.node().become(TestPort.members(0x9, ClusterFeature.BCRYPT.level()));
+        assertThatThrownBy(() -> changeToHash(hash.replace("$10$", "$15$"))).hasMessageContaining("at most 14");
+        changeToHash(hash);
+        new TestUsers(port);
+        assertError(() -> login("u", "pw"), LOGIN_FAILED);
+        assertThat(login("u", longest)).isNotEmpty();
+        assertThat(login("u", longest + "ignored, as in etcd")).isNotEmpty();
+    }
+
+    private void changeToHash(String hash) {
+        String field = Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.US_ASCII));
+        auth.userChangePassword(passwordOf("u").setHashedPassword(field).build());
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.FakeNode;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerLimits;
@@ -73,7 +74,8 @@ public final class TestPort implements AutoCloseable {
                 Duration.ofMillis(200),
                 webOrigins,
                 0,
-                128);
+                128,
+                BackupSettings.DEFAULT);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, limits.maxPendingRequests());
         Backend backend = new Backend(

@@ -10,6 +10,7 @@ import io.grpc.stub.ServerCalls;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
+import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.CallRules;
@@ -40,7 +41,15 @@ import org.junit.jupiter.api.Test;
 class UnaryCallTest {
     private final ClientBudget memory = ClientBudget.ofThisMachine();
     private final ServerLimits limits = new ServerLimits(
-            Duration.ofSeconds(5), Duration.ZERO, 1 << 20, 100, Duration.ZERO, WebOrigins.NONE, 0, 128);
+            Duration.ofSeconds(5),
+            Duration.ZERO,
+            1 << 20,
+            100,
+            Duration.ZERO,
+            WebOrigins.NONE,
+            0,
+            128,
+            BackupSettings.DEFAULT);
     private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private @Nullable HttpServer server;
 

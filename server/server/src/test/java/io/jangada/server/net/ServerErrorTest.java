@@ -152,8 +152,8 @@ class ServerErrorTest {
                         + " shorter one");
         table.put(
                 ServerError.HASHED_PASSWORD,
-                "INVALID_ARGUMENT etcdserver: the field hashedPassword is not supported, because this server does not"
-                        + " use bcrypt. Send the password in the field password");
+                "INVALID_ARGUMENT etcdserver: the field hashedPassword must contain the Base64 of a bcrypt hash with"
+                        + " a cost of at most 14, and the field password must then be empty");
         table.put(
                 ServerError.PASSWORD_AND_NO_PASSWORD,
                 "INVALID_ARGUMENT etcdserver: the request has a password and the option no_password. Remove one of"

@@ -87,7 +87,7 @@ final class BackupTarget implements FuzzTarget {
         return true;
     }
 
-    private static void use(KeyValueStore store) throws IOException {
+    static void use(KeyValueStore store) throws IOException {
         Bytes zero = Bytes.wrap(new byte[1]);
         store.range(RangeRequest.of(zero, zero));
         long oldest = Math.max(1, store.compactRevision());

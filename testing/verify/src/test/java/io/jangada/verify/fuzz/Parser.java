@@ -7,6 +7,7 @@ enum Parser {
     LOG(LogTarget.class, 1_000),
     SNAPSHOT(SnapshotTarget.class, 1_500),
     BACKUP(BackupTarget.class, 2_000),
+    ETCD(EtcdFileTarget.class, 1_500),
     MEMBERS(MembersTarget.class, 1_000),
     PEM(PemTarget.class, 1_000),
     CONFIG(ConfigTarget.class, 1_000),

@@ -65,7 +65,13 @@ public final class RealCluster implements KvTarget {
 
     /** Starts a cluster, but first calls {@code preparation} for each node with the flags of that node. */
     public static RealCluster startPrepared(int size, Path folder, Consumer<List<String>> preparation) {
-        return start(size, 0, folder, List.of(), preparation);
+        return startPrepared(size, folder, List.of(), preparation);
+    }
+
+    /** Starts a prepared cluster whose servers also get these flags. */
+    public static RealCluster startPrepared(
+            int size, Path folder, List<String> flags, Consumer<List<String>> preparation) {
+        return start(size, 0, folder, flags, preparation);
     }
 
     private static RealCluster start(

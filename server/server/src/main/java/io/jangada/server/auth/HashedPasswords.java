@@ -1,0 +1,60 @@
+package io.jangada.server.auth;
+
+import io.grpc.Status;
+import io.jangada.server.cluster.ClusterFeature;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.net.ExplainedException;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Collectors;
+
+/** Checks the bcrypt hashes that clients send in the field {@code hashedPassword}. */
+public final class HashedPasswords {
+    /** Each step doubles the time of a login. With this cost, it takes about a second. */
+    private static final int MAX_COST = 14;
+
+    /** The Base64 of a hash has exactly this length. */
+    private static final String ENCODED = "[+/A-Za-z0-9]{80}";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final ClusterView clusterView;
+
+    public HashedPasswords(ClusterView clusterView) {
+        this.clusterView = clusterView;
+    }
+
+    /**
+     * Returns the hash as soon as all members can check it. Otherwise the future fails after a few seconds.
+     *
+     * @throws ServerException if the field is invalid
+     */
+    public CompletableFuture<String> decode(String field, ScheduledExecutorService timer) {
+        String hash =
+                field.matches(ENCODED) ? new String(Base64.getDecoder().decode(field), StandardCharsets.UTF_8) : "";
+        if (!PasswordHash.isBcrypt(hash) || Integer.parseInt(hash.substring(4, 6)) > MAX_COST) {
+            throw new ServerException(ServerError.HASHED_PASSWORD);
+        }
+        return clusterView
+                .features()
+                .await(ClusterFeature.BCRYPT, TIMEOUT, timer)
+                .thenApply(available -> {
+                    if (available) {
+                        return hash;
+                    }
+                    String names = clusterView.features().membersWithout(ClusterFeature.BCRYPT).stream()
+                            .map(clusterView::nameOf)
+                            .collect(Collectors.joining(", "));
+                    String reason =
+                            "etcdserver: the field hashedPassword needs members that can check bcrypt. These run an"
+                                    + " older version, or were not started yet: " + names
+                                    + ". Upgrade or start them, or use the field password";
+                    throw new ExplainedException(Status.FAILED_PRECONDITION.withDescription(reason));
+                });
+    }
+}

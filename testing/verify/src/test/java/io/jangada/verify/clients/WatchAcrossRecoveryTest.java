@@ -1,0 +1,88 @@
+package io.jangada.verify.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.jangada.etcd.rpc.WatchCreateRequest;
+import io.jangada.etcd.rpc.WatchGrpc;
+import io.jangada.etcd.rpc.WatchRequest;
+import io.jangada.verify.process.ChildProcess;
+import io.jangada.verify.process.LocalCommand;
+import io.jangada.verify.process.MemberChannels;
+import io.jangada.verify.process.RealCluster;
+import io.jangada.verify.process.ServerNode;
+import io.jangada.verify.process.TreeRemoval;
+import io.jangada.verify.process.Waiting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a raised revision ends the watches of clients that have seen lost writes. */
+@Tag("slow")
+final class WatchAcrossRecoveryTest {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    @Test
+    @Timeout(value = 400, unit = TimeUnit.SECONDS)
+    void allSurvivorsGetTheRaisedRevision(@TempDir Path folder) throws Exception {
+        try (RealCluster cluster = RealCluster.start(3, folder)) {
+            List<ServerNode> nodes = cluster.nodes();
+            Etcdctl all = new Etcdctl(folder, cluster.endpoints()).patient();
+            Etcdctl first = all.at(List.of(cluster.endpoints().get(0)));
+            Etcdctl second = all.at(List.of(cluster.endpoints().get(1)));
+            // Without the third member, the first one has every committed entry.
+            nodes.get(2).kill9();
+            awaitLeader(first, cluster);
+            first.call("put", "k", "kept");
+            nodes.subList(0, 2).forEach(ServerNode::kill9);
+            // The recovery must apply the log itself.
+            TreeRemoval.remove(cluster.storeOf(0));
+            String data = "--data-dir=" + cluster.dataOf(0);
+            ChildProcess.Finished half = LocalCommand.run("recover", data, "--member=n1,n2", "--bump-revision=1000");
+            assertThat(half.output()).contains("need each other");
+            assertThat(half.exitCode()).isEqualTo(2);
+            ChildProcess.Finished done = LocalCommand.run(
+                    "recover", data, "--member=n1,n2", "--bump-revision=1000", "--mark-compacted", "--yes");
+            assertThat(done.output()).contains("continues at revision 1002.", "Done");
+
+            // This client has seen revisions up to 9. It reaches the second member before that has the snapshot.
+            nodes.get(1).start();
+            Waiting.until(
+                    "the second member answers",
+                    LIMIT,
+                    () -> second.run("", LIMIT, "get", "k", "--consistency=s").exitCode() == 0,
+                    cluster::logs);
+            try (MemberChannels channels = new MemberChannels(cluster.endpoints())) {
+                var watch = WatchGrpc.newBlockingV2Stub(channels.channel(1))
+                        .withDeadlineAfter(LIMIT)
+                        .watch();
+                watch.write(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8("k"))
+                                .setStartRevision(10))
+                        .build());
+                assertThat(watch.read().getCreated()).isTrue();
+                nodes.get(0).start();
+                assertThat(watch.read().getCompactRevision()).isEqualTo(1002);
+            }
+            for (Etcdctl member : List.of(first, second)) {
+                awaitLeader(member, cluster);
+                assertThat(member.call("get", "k", "-w", "json")).contains("\"revision\":1002", "\"mod_revision\":2");
+            }
+            assertThat(second.call("put", "k", "new", "-w", "json")).contains("\"revision\":1003");
+        }
+    }
+
+    private static void awaitLeader(Etcdctl member, RealCluster cluster) {
+        Waiting.until(
+                "a read succeeds",
+                LIMIT,
+                () -> member.run("", LIMIT, "get", "k").exitCode() == 0,
+                cluster::logs);
+    }
+}
