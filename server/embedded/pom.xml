@@ -157,6 +157,7 @@
                 <relocation><pattern>org.jose4j.</pattern><shadedPattern>${private.package}.org.jose4j.</shadedPattern></relocation>
                 <relocation><pattern>org.pcollections.</pattern><shadedPattern>${private.package}.org.pcollections.</shadedPattern></relocation>
                 <relocation><pattern>org.snakeyaml.</pattern><shadedPattern>${private.package}.org.snakeyaml.</shadedPattern></relocation>
+                <relocation><pattern>org.springframework.</pattern><shadedPattern>${private.package}.org.springframework.</shadedPattern></relocation>
                 <relocation>
                   <!-- Netty derives the name of its native library from its package. -->
                   <pattern>META-INF/native/libnetty</pattern>
