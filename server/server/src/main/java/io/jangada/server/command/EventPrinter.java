@@ -4,7 +4,10 @@ import io.jangada.server.cluster.ServerEvents;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the events of the server for its parent process, and ends the process when the node has stopped. */
+/**
+ * Reports the events of the server to its parent process and to systemd, and ends the process when the node has
+ * stopped.
+ */
 final class EventPrinter implements ServerEvents {
     private final @Nullable PrintStream out;
     private final ProcessExit exit;
@@ -18,6 +21,10 @@ final class EventPrinter implements ServerEvents {
     @Override
     public void serving() {
         print(new ProcessEvent.Serving());
+        String socket = System.getenv(SystemdNotification.VARIABLE);
+        if (socket != null) {
+            SystemdNotification.ready(socket);
+        }
     }
 
     @Override
