@@ -54,6 +54,8 @@ final class CertsCommand extends CommandGroup {
                             description = "Host name or IP address in the URLs of the member. Can be repeated.")
                     List<String> hosts,
             @Option(names = "--client", description = "Create the certificate of a client.") boolean client,
+            @Option(names = "--shared", description = "Create one certificate for all members with these hosts.")
+                    boolean shared,
             @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "certs", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
         return run(() -> {
@@ -62,10 +64,15 @@ final class CertsCommand extends CommandGroup {
                 throw new ConfigException("The certificate of a member needs the hosts of its URLs. Add --host HOST,"
                         + " or --client for the certificate of a client.");
             }
+            if (client && shared) {
+                throw new ConfigException("Cannot use --shared with --client: it is for members. Omit one of them.");
+            }
             CertificateFolder certificates = new CertificateFolder(folder);
             Path certificate = client
                     ? certificates.createClient(name, given, validity(days))
-                    : certificates.createMember(name, given, validity(days));
+                    : shared
+                            ? certificates.createShared(name, given, validity(days))
+                            : certificates.createMember(name, given, validity(days));
             out().println("Created " + certificate + " and " + name + ".key.");
             if (!client) {
                 out().println("Start the member with https:// URLs for peers and");

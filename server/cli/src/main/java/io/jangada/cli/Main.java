@@ -28,6 +28,9 @@ public final class Main {
             ServerMain.main(Arrays.copyOfRange(args, 1, args.length));
             return;
         }
+        if (args.length > 0 && args[0].equals(PodCommand.NAME)) {
+            ServerMain.prepare();
+        }
         LibraryDefaults.set();
         CommandLine line = configureAtFiles(commandLine(), args);
         line.setOut(new StandardOutput(System.out, CommandRunner.terminalCharset(), StandardOutput.isTerminal()));
@@ -55,6 +58,7 @@ public final class Main {
         CommandLine line = new CommandLine(new RootCommand());
         line.addSubcommand("dev", new DevCommand());
         line.addSubcommand(SERVER, ServerCommand.commandLine());
+        line.addSubcommand(PodCommand.NAME, new PodCommand());
         line.addSubcommand("put", new PutCommand());
         line.addSubcommand("get", new GetCommand());
         line.addSubcommand("del", new DelCommand());

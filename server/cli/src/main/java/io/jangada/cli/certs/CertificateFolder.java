@@ -49,6 +49,11 @@ public final class CertificateFolder {
         return create(name, profile.withUris(List.of("jangada:member:" + name)));
     }
 
+    /** Creates a certificate that all members with these hosts can use, and returns its path. */
+    public Path createShared(String name, List<String> hosts, Duration validity) throws IOException {
+        return create(name, CertificateProfile.tls(name, checked(hosts), Set.of(Use.SERVER, Use.CLIENT), validity));
+    }
+
     /** Creates the certificate of a client and returns its path. */
     public Path createClient(String name, List<String> hosts, Duration validity) throws IOException {
         return create(name, CertificateProfile.tls(name, checked(hosts), Set.of(Use.CLIENT), validity));

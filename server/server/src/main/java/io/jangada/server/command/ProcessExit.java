@@ -26,8 +26,17 @@ public final class ProcessExit {
      * @throws StartException if the server cannot start
      */
     public int run(Supplier<JangadaServer> start) throws InterruptedException {
+        return run(start, () -> {});
+    }
+
+    /** Also runs {@code beforeStop} while the server still works. Two threads may call it, and it must block both. */
+    int run(Supplier<JangadaServer> start, Runnable beforeStop) throws InterruptedException {
         CompletableFuture<JangadaServer> started = new CompletableFuture<>();
-        onSignal(() -> started.join().close());
+        onSignal(() -> {
+            JangadaServer running = started.join();
+            beforeStop.run();
+            running.close();
+        });
         JangadaServer server;
         try {
             server = start.get();
@@ -41,6 +50,7 @@ public final class ProcessExit {
         }
         started.complete(server);
         int exitCode = await();
+        beforeStop.run();
         server.close();
         return exitCode;
     }

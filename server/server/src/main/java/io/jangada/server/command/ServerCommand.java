@@ -60,6 +60,16 @@ public final class ServerCommand implements Callable<Integer> {
         return SettingFlags.addTo(new CommandLine(new ServerCommand()), EnumSet.allOf(Setting.class));
     }
 
+    /**
+     * Runs a server until the process ends, and returns the exit code.
+     *
+     * @param beforeStop runs while the server still works. Two threads may call it, and it must block both
+     */
+    public static int run(ServerConfig config, Runnable beforeStop) throws InterruptedException {
+        ProcessExit exit = new ProcessExit();
+        return exit.run(() -> JangadaServer.start(config, new EventPrinter(null, exit)), beforeStop);
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         ProcessExit exit = new ProcessExit();

@@ -1,0 +1,106 @@
+{{- $name := include "jangada.name" . }}
+{{- $host := printf "$(JANGADA_NAME).%s-peers.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
+{{- $peerSecret := include "jangada.peerSecret" . }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "jangada.labels" . | nindent 4 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}-peers
+  # No pod is ready without a majority, so the pods must not wait for each other.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "jangada.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "jangada.selector" . | nindent 8 }}
+      annotations:
+        checksum/settings: {{ include (print .Template.BasePath "/settings.yaml") . | sha256sum }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      {{- include "jangada.pod" . | nindent 6 }}
+      serviceAccountName: {{ $name }}
+      # A surplus pod tries for up to 60 seconds to leave the cluster.
+      terminationGracePeriodSeconds: 90
+      priorityClassName: {{ .Values.priorityClassName | quote }}
+      {{- if .Values.affinity }}
+      affinity: {{ toJson .Values.affinity }}
+      {{- else }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "jangada.selector" . | nindent 20 }}
+      {{- end }}
+      containers:
+        - name: jangada
+          {{- include "jangada.container" . | nindent 10 }}
+          command: [jangada, pod]
+          args:
+            - --config=/etc/jangada/settings/jangada.yaml
+            - --founding-port={{ .Values.ports.founding }}
+          env:
+            - name: JANGADA_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: JANGADA_ADVERTISE_CLIENT_URLS
+              value: {{ include "jangada.scheme" . }}://{{ $host }}:{{ .Values.ports.client }}
+            - name: JANGADA_INITIAL_ADVERTISE_PEER_URLS
+              value: {{ if $peerSecret }}https{{ else }}http{{ end }}://{{ $host }}:{{ .Values.ports.peer }}
+            {{- include "jangada.clientEnv" . | nindent 12 }}
+            {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          ports:
+            {{- range $port, $number := .Values.ports }}
+            - {name: {{ $port }}, containerPort: {{ $number }} }
+            {{- end }}
+          resources: {{ toJson .Values.resources }}
+          # A pod without data serves no health checks while it waits for the cluster.
+          startupProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 1800
+          livenessProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: metrics}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 3
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/jangada}
+            - {name: settings, mountPath: /etc/jangada/settings, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+            {{- if .Values.tls.secretName }}
+            - {name: tls, mountPath: /etc/jangada/tls, readOnly: true}
+            {{- end }}
+            {{- if $peerSecret }}
+            - {name: peer-tls, mountPath: /etc/jangada/peer-tls, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: settings, configMap: {name: {{ $name }} } }
+        - {name: tmp, emptyDir: {}}
+        {{- with .Values.tls.secretName }}
+        - {name: tls, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
+        {{- end }}
+        {{- with $peerSecret }}
+        - {name: peer-tls, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }} }

@@ -1,0 +1,91 @@
+# The number of members. Use an odd number. 0 pauses the cluster and keeps its members.
+replicas: 3
+
+# No registry has the image. Build it with deploy/Containerfile.
+image:
+  repository: jangada
+  tag: latest
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The server divides the memory limit itself. It needs at least 256Mi.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+storage:
+  size: 8Gi
+  className: ""
+
+ports:
+  client: 2379
+  peer: 2380
+  # Health checks and metrics, without TLS.
+  metrics: 2381
+  # A pod without data reports that here, while it waits for the cluster.
+  founding: 2382
+
+clusterDomain: cluster.local
+
+tls:
+  # A secret with tls.crt, tls.key and ca.crt. Clients and members then need a certificate of that authority.
+  secretName: ""
+  # A secret of the same form for the connections between members. Default: secretName.
+  peerSecretName: ""
+
+auth:
+  # A secret with the keys username and password of a user with the role root. Needed if the cluster has users.
+  secretName: ""
+
+# Further settings of the server, as in its configuration file.
+settings:
+  auto-compaction-retention: 1h
+
+# Further variables, such as JANGADA_JAVA_OPTS.
+env: []
+
+backup:
+  enabled: false
+  schedule: "0 3 * * *"
+  # After a successful backup, those older than this are deleted.
+  keepDays: 14
+  # An existing volume claim. Default: a new one, which stays when the release is removed.
+  claimName: ""
+  size: 20Gi
+  className: ""
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi
+    limits:
+      memory: 1Gi
+
+# Objects for the Prometheus Operator, and the dashboard for the sidecar of Grafana.
+monitoring:
+  enabled: false
+  labels: {}
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+# Default: the pods prefer different nodes.
+affinity: {}
+priorityClassName: ""
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]

@@ -1,0 +1,181 @@
+package io.jangada.cli.pod;
+
+import io.jangada.api.ClusterId;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.etcd.rpc.Member;
+import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.cluster.MemberChanges;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartException;
+import io.jangada.server.data.IdentityFile;
+import io.jangada.storage.disk.RealDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the data folder of a pod the identity of a member, before its server starts.
+ *
+ * <ul>
+ *   <li>A folder with an identity keeps it, unless a majority of its cluster confirms that the member was removed.
+ *   <li>An empty folder gets the identity of a new member, which replaces the previous member of this pod.
+ *   <li>Pod 0 founds a cluster only if every pod reports that it has no data. An unreachable pod may have the data.
+ * </ul>
+ */
+public record PodFolder(
+        PodName pod,
+        ServerConfig config,
+        Supplier<List<ServerEndpoint>> endpoints,
+        ReplicaCount replicas,
+        int foundingPort) {
+    private static final Logger LOG = LoggerFactory.getLogger(PodFolder.class);
+    private static final String IDENTITY = ServerConfig.IDENTITY_FILE;
+    private static final Set<String> NO_DATA = Set.of("LOCK", IDENTITY + ".tmp", "lost+found");
+
+    /**
+     * Returns when the server can start, which can take any time.
+     *
+     * @throws StartException if the folder cannot be used
+     */
+    public void prepare() {
+        try {
+            Path folder = Path.of(RealDisk.open(config.dataDir()).location());
+            Optional<Identity> known = new IdentityFile(folder).read();
+            if (known.isPresent()) {
+                if (!wasRemoved(known.get())) {
+                    return;
+                }
+                LOG.info("the member in {} was removed from the cluster, so its data is deleted", folder);
+                erase(folder);
+            }
+            requireEmpty(folder);
+            Identity[] identity = new Identity[1];
+            EmptyPodPort port = new EmptyPodPort(config.listenPeerUrl().bareHost(), foundingPort, pod);
+            try (port) {
+                Attempts.repeat("become a member", ChronoUnit.FOREVER.getDuration(), () -> identity[0] = newMember());
+            }
+            new IdentityFile(folder).write(identity[0]);
+        } catch (IOException e) {
+            throw new StartException("cannot prepare the data folder " + config.dataDir() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private boolean wasRemoved(Identity known) {
+        try (RunningCluster cluster = RunningCluster.at(endpoints.get())) {
+            if (!new ClusterId(cluster.id()).equals(known.cluster())) {
+                throw new StartException("the data folder " + config.dataDir() + " belongs to the cluster "
+                        + known.cluster() + ", but the other pods run " + new ClusterId(cluster.id())
+                        + ". It was not changed. To join them, delete the volume of this pod");
+            }
+            return cluster.members().stream()
+                    .noneMatch(member -> member.getID() == known.self().value());
+        } catch (IOException e) {
+            // The majority may need this member.
+            LOG.info("starting with the data of this pod, although {}", e.getMessage());
+            return false;
+        }
+    }
+
+    /** Deletes the identity last, so that the next start continues after a crash. */
+    private static void erase(Path folder) throws IOException {
+        Path identity = folder.resolve(IDENTITY);
+        for (Path content : data(folder)) {
+            if (!content.equals(identity)) {
+                try (Stream<Path> files = Files.walk(content)) {
+                    for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                        Files.delete(file);
+                    }
+                }
+            }
+        }
+        RealDisk.open(folder).sync();
+        Files.delete(identity);
+    }
+
+    private static void requireEmpty(Path folder) throws IOException {
+        List<Path> data = data(folder);
+        if (!data.isEmpty()) {
+            throw new IOException("it has no file " + IDENTITY + ", but contains " + data.get(0)
+                    + ". To join the other pods, delete the volume of this pod");
+        }
+    }
+
+    private static List<Path> data(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> !NO_DATA.contains(String.valueOf(file.getFileName())))
+                    .toList();
+        }
+    }
+
+    private Identity newMember() throws IOException {
+        int count = replicas.read();
+        if (pod.ordinal() >= count) {
+            throw new IOException("the StatefulSet has only " + count + " replicas");
+        }
+        RunningCluster cluster;
+        try {
+            cluster = RunningCluster.at(endpoints.get());
+        } catch (IOException noCluster) {
+            if (pod.ordinal() > 0) {
+                throw noCluster;
+            }
+            requireEmptyPods(count, noCluster);
+            return found();
+        }
+        try (cluster) {
+            return join(cluster);
+        }
+    }
+
+    private Identity join(RunningCluster cluster) throws IOException {
+        // The votes and entries of the previous member are lost, so its identity must not be used again.
+        for (Member member : cluster.members()) {
+            if (member.getName().equals(config.name())) {
+                cluster.remove(member);
+                LOG.info("removed the previous member of this pod ({})", Long.toHexString(member.getID()));
+            }
+        }
+        NodeId self =
+                NodeId.of(cluster.add(config.name(), config.advertisePeerUrl().toString()));
+        LOG.info("joining the cluster as the new member {}", self);
+        return new Identity(new ClusterId(cluster.id()), self, config.name(), config.clusterToken(), Membership.NONE);
+    }
+
+    private void requireEmptyPods(int count, IOException noCluster) throws IOException {
+        String domain = config.advertisePeerUrl().host().substring(config.name().length());
+        for (int ordinal = 1; ordinal < count; ordinal++) {
+            PodName other = new PodName(pod.set(), ordinal);
+            if (!EmptyPodPort.isEmpty(other + domain, foundingPort, other)) {
+                throw new IOException(noCluster.getMessage() + ", and " + other + " may have data", noCluster);
+            }
+        }
+    }
+
+    /** The IDs are random, so that a volume of a previous cluster with the same names never passes for a member. */
+    private Identity found() {
+        LOG.info("founding a new cluster, because no pod has data");
+        NodeId self = MemberChanges.newIdentity();
+        MemberAddress address = new MemberAddress(config.name(), List.of(config.advertisePeerUrl()), List.of());
+        return new Identity(
+                new ClusterId(MemberChanges.newIdentity().value()),
+                self,
+                config.name(),
+                config.clusterToken(),
+                Membership.ofVoters(new TreeMap<>(Map.of(self, MemberInfo.at(address.text())))));
+    }
+}
