@@ -72,7 +72,9 @@ export function showKeys(view, signal) {
         && (readable.length === 0 ? hint('Your roles may read no keys.')
           : table(['Your roles may read'], readable.map(each => row(each, 0).slice(0, 1))))];
     }
-    if (!replaced.aborted) update(list, path(prefix), content);
+    if (replaced.aborted) return;
+    update(list, path(prefix), content);
+    list.ariaBusy = null;
   }
 
   function showChanges() {
@@ -151,6 +153,7 @@ export function showKeys(view, signal) {
       watch();
     }
     if (key !== before?.key) value.select(key, before !== null);
+    if (prefix !== before?.prefix || place.from !== before.from) list.ariaBusy = 'true';
     loadList();
   };
 }

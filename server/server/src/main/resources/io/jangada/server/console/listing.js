@@ -11,6 +11,8 @@ const ROWS = 50;
 export async function listPage(prefix, from, signal) {
   const countOf = async keys => Number((await range({...rangeOf(keys), count_only: true})).count ?? 0);
   const rows = [];
+  // The folders that continue after the keys that were read.
+  const incomplete = [];
   let next = from > prefix ? from : prefix;
   while (next !== null && rows.length < ROWS && !signal.aborted) {
     const {kvs = [], more} = await range({...rangeOf(prefix, next), keys_only: true, limit: ROWS - rows.length});
@@ -27,7 +29,7 @@ export async function listPage(prefix, from, signal) {
     if (!more) {
       next = null;
     } else if (last.folder) {
-      last.count = await countOf(last.folder);
+      incomplete.push(last);
       next = prefixEnd(last.folder);
     } else {
       next = last.key + '\0';
@@ -35,7 +37,10 @@ export async function listPage(prefix, from, signal) {
     // The folder may have been the last one.
     if (next !== null && !next.startsWith(prefix)) next = null;
   }
-  return {rows, total: await countOf(prefix), next};
+  signal.throwIfAborted();
+  const [total] = await Promise.all(
+    [countOf(prefix), ...incomplete.map(async row => row.count = await countOf(row.folder))]);
+  return {rows, total, next};
 }
 
 /** Returns the keys and prefixes that the roles of the user may read, as rows. */
