@@ -159,7 +159,8 @@ public final class Jangada<R> {
 
     /**
      * Sets a function for memberships whose addresses have more than {@code host:port}. It returns the part
-     * {@code host:port}, or null if there is none. It is called by any thread and must be fast.
+     * {@code host:port}, or null if there is none. If it returns several, separated by commas, the node tries them in
+     * turn. It is called by any thread and must be fast.
      */
     public Jangada<R> addressReader(Function<String, @Nullable String> reader) {
         requireNoHost("addressReader");

@@ -57,10 +57,7 @@ final class PeerSettings {
     }
 
     void readAddressesWith(Function<String, @Nullable String> reader) {
-        addressReader = text -> {
-            String hostAndPort = reader.apply(text);
-            return hostAndPort == null ? null : AddressReader.HOST_AND_PORT.read(hostAndPort);
-        };
+        addressReader = new AddressList(reader);
     }
 
     void use(LocalNetwork network) {

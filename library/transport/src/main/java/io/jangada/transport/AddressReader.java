@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,4 +20,9 @@ public interface AddressReader {
      */
     @Nullable
     InetSocketAddress read(String text);
+
+    /** Returns further addresses in the text. If a connection fails, the transport tries the next address. */
+    default List<InetSocketAddress> readAlternatives(String text) {
+        return List.of();
+    }
 }

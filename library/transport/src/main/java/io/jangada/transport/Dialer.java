@@ -50,9 +50,12 @@ final class Dialer {
     private @Nullable Channel channel;
     private boolean closed;
     private int attempts;
+    /** The address of the current attempt. */
+    private InetSocketAddress dialed;
 
     Dialer(Target target, ConnectionKind kind, TransportContext context, Events events) {
         this.target = target;
+        this.dialed = target.address();
         this.kind = kind;
         this.context = context;
         this.events = events;
@@ -81,7 +84,8 @@ final class Dialer {
     /** Starts one attempt to connect. */
     void dial() {
         if (!closed) {
-            context.lookup().resolve(target.address(), this::resolved);
+            dialed = context.directory().addressToDial(target.peer(), target.address());
+            context.lookup().resolve(dialed, this::resolved);
         }
     }
 
@@ -98,11 +102,18 @@ final class Dialer {
             return;
         }
         if (failure != null) {
-            events.failed(failure);
+            fail(failure);
             return;
         }
-        InetAddress host = addresses.get(Math.floorMod(attempts++, addresses.size()));
-        connect(new InetSocketAddress(host, target.address().getPort()), context.tls());
+        int round = attempts++
+                / (1 + context.directory().alternativesOf(target.peer()).size());
+        InetAddress host = addresses.get(Math.floorMod(round, addresses.size()));
+        connect(new InetSocketAddress(host, dialed.getPort()), context.tls());
+    }
+
+    private void fail(String why) {
+        context.directory().dialFailed(target.peer(), target.address(), dialed);
+        events.failed(dialed.equals(target.address()) ? why : "at its address " + AddressText.of(dialed) + ": " + why);
     }
 
     /** Connects with TLS, or in plain text if {@code tls} is null. */
@@ -132,7 +143,7 @@ final class Dialer {
         connecting.addListener(done -> {
             Throwable cause = done.cause();
             if (cause != null && !closed) {
-                events.failed(TransportContext.describe(cause));
+                fail(TransportContext.describe(cause));
             }
         });
     }
@@ -161,7 +172,7 @@ final class Dialer {
             if (isPlainText && tls.acceptsPlainText()) {
                 connect(address, null);
             } else {
-                events.failed(why);
+                fail(why);
             }
         }
     }

@@ -10,8 +10,10 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,9 @@ final class MemberDirectory {
 
     /** The memberships, with the latest change last. */
     private final Map<GroupId, Membership> byGroup = new LinkedHashMap<>();
+
+    /** The number of failed attempts to connect to each member that has several addresses. */
+    private final Map<NodeId, Integer> failures = new ConcurrentHashMap<>();
 
     private volatile Map<NodeId, Member> members;
     private volatile Announcement announcement = Announcement.ofThisVersion(Map.of());
@@ -75,6 +80,7 @@ final class MemberDirectory {
         }
         all.remove(config.self());
         members = Map.copyOf(all);
+        failures.keySet().retainAll(all.keySet());
     }
 
     private Member merged(NodeId node, @Nullable Member previous, MemberInfo info) {
@@ -135,6 +141,31 @@ final class MemberDirectory {
         Member member = members.get(node);
         InetSocketAddress address = member == null ? null : member.address();
         return address == null ? config.peers().get(node) : address;
+    }
+
+    /** Returns the further addresses of a member. */
+    List<InetSocketAddress> alternativesOf(NodeId node) {
+        String text = textOf(node);
+        try {
+            return text.isEmpty() ? List.of() : config.addresses().readAlternatives(text);
+        } catch (RuntimeException e) {
+            logUnreadable(node, text, ": " + TransportContext.describe(e));
+            return List.of();
+        }
+    }
+
+    /** Returns the address for the next attempt to connect: the first one, or an alternative after failures. */
+    InetSocketAddress addressToDial(NodeId node, InetSocketAddress first) {
+        List<InetSocketAddress> alternatives = alternativesOf(node);
+        int position = Math.floorMod(failures.getOrDefault(node, 0), alternatives.size() + 1);
+        return position == 0 ? first : alternatives.get(position - 1);
+    }
+
+    /** Selects the next address of a member, unless another failure has already replaced this one. */
+    synchronized void dialFailed(NodeId node, InetSocketAddress first, InetSocketAddress failed) {
+        if (!alternativesOf(node).isEmpty() && addressToDial(node, first).equals(failed)) {
+            failures.merge(node, 1, Integer::sum);
+        }
     }
 
     /** Returns the address text of a member in the memberships, or "" if there is none. */

@@ -108,7 +108,9 @@ final class PeerCertificates {
             X509Certificate certificate, Collection<List<?>> names, NodeId peer, String host) {
         var known = directory.addressOf(peer);
         String wanted = known == null ? host : known.getHostString();
-        if (names.stream().noneMatch(name -> HostNames.isHost(name, wanted))) {
+        List<String> hosts = new ArrayList<>(List.of(wanted));
+        directory.alternativesOf(peer).forEach(address -> hosts.add(address.getHostString()));
+        if (names.stream().noneMatch(name -> hosts.stream().anyMatch(own -> HostNames.isHost(name, own)))) {
             return CertificateText.describe(certificate) + " is not valid for '" + wanted + "', the host of "
                     + nameOf(peer)
                     + ", but only for " + describe(names)

@@ -14,6 +14,7 @@ import io.jangada.server.auth.NameCheck;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.PeerTlsSettings;
 import io.jangada.server.config.SecuritySettings;
 import io.jangada.server.config.ServerConfig;
@@ -24,6 +25,7 @@ import io.jangada.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +77,9 @@ record NodeFactory(
                 .listen(config.listenPeerUrl().authority())
                 .membership(identity.initial())
                 .addressReader(text -> MemberAddress.tryParse(text)
-                        .map(address -> address.peerUrls().get(0).authority())
+                        .map(address -> address.peerUrls().stream()
+                                .map(HttpUrl::authority)
+                                .collect(Collectors.joining(",")))
                         .orElse(null))
                 .whenDisowned(whenDisowned)
                 .timing(config.timing())

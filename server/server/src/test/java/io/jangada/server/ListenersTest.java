@@ -100,9 +100,9 @@ class ListenersTest {
                 name,
                 Setting.LISTEN_CLIENT_URLS,
                 url(ports.get(3)),
-                // The other member connects to the last of these addresses.
+                // Nothing listens at the first advertised URL, and the second one is the last of these.
                 Setting.LISTEN_PEER_URLS,
-                url(ports.get(4)) + "," + second + "," + first,
+                url(ports.get(4)) + "," + second,
                 Setting.INITIAL_ADVERTISE_PEER_URLS,
                 second + "," + first,
                 Setting.INITIAL_CLUSTER,

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * {@code socket-clients}, and a long name is in {@code full-name}, with an abbreviation in {@code name}.
  *
  * @param name the name; empty for a member that was added but not started yet
- * @param peerUrls the addresses for other members; there is at least one, and the first is used
+ * @param peerUrls the addresses for other members; there is at least one, and they are tried in turn
  * @param clientUrls the addresses for clients; empty until the member has announced them
  * @param level the {@linkplain ClusterFeatures features} of the member; 0 if it was not started yet or runs commit
  *     cb6540c
