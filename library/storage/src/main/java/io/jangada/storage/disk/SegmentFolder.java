@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * in the node's folder then contains their path, and {@link RealDisk} follows it.
  *
  * <p>A move copies the segments, and takes effect when it replaces or deletes {@code SEGMENTS}. Before that, it records
- * both paths, so that the next call can delete the copy that a crash has left behind.
+ * both paths, so that the next call can delete the copy that a crash has left.
  */
 public final class SegmentFolder {
     private static final String CURRENT = "SEGMENTS";
