@@ -52,6 +52,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final RaftNode<?> node;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
+    private final RootCalls asRoot;
     private final EtcdHeaders headers;
     private final ServerLimits limits;
     private final StoreReads reads;
@@ -61,6 +62,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
+        this.asRoot = new RootCalls(backend);
         this.headers = headers;
         this.limits = limits;
         this.usage = usage;
@@ -118,7 +120,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void change(ChangeRequest request, StreamObserver<ChangeResponse> observer) {
         UnaryCall<ChangeResponse> call = UnaryCall.begin("membership change", observer, limits);
-        call.step(() -> {
+        asRoot.run(call, () -> {
             boolean adds =
                     switch (request.getKind()) {
                         case ADD_VOTER, ADD_LEARNER, REPLACE -> true;
@@ -183,12 +185,15 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void transfer(TransferRequest request, StreamObserver<TransferResponse> observer) {
         UnaryCall<TransferResponse> call = UnaryCall.begin("transfer", observer, limits);
-        call.step(() -> call.replyAfter(
-                explained(membership.transfer(new NodeId(request.getTarget()), call.deadlineNanos(), call.eventLoop())),
-                leader -> TransferResponse.newBuilder()
-                        .setHeader(headers.at(0))
-                        .setLeader(leader.value())
-                        .build()));
+        asRoot.run(
+                call,
+                () -> call.replyAfter(
+                        explained(membership.transfer(
+                                new NodeId(request.getTarget()), call.deadlineNanos(), call.eventLoop())),
+                        leader -> TransferResponse.newBuilder()
+                                .setHeader(headers.at(0))
+                                .setLeader(leader.value())
+                                .build()));
     }
 
     private static <T> CompletableFuture<T> explained(CompletableFuture<T> done) {

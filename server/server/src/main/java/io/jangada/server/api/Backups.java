@@ -7,6 +7,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.server.auth.AccessControl;
+import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.data.BackupHeader;
@@ -47,14 +49,21 @@ final class Backups {
     private static final long MARGIN_BYTES = 256 << 20;
 
     private final KeyValueStore store;
+    private final AccessControl access;
     private final BackupSettings settings;
     private final ClusterView clusterView;
     private final EtcdHeaders headers;
     private final Semaphore free = new Semaphore(Limit.BACKUPS.value());
 
-    Backups(KeyValueStore store, ClusterView clusterView, EtcdHeaders headers, BackupSettings settings) {
+    Backups(
+            KeyValueStore store,
+            AccessControl access,
+            ClusterView clusterView,
+            EtcdHeaders headers,
+            BackupSettings settings) {
         this.settings = settings;
         this.store = store;
+        this.access = access;
         this.clusterView = clusterView;
         this.headers = headers;
     }
@@ -72,7 +81,8 @@ final class Backups {
         observer.setOnReadyHandler(blobs::look);
         observer.setOnCancelHandler(blobs::look);
         blobs.look();
-        Thread thread = new Thread(() -> run(blobs), "jangada-backup");
+        Caller caller = Caller.current();
+        Thread thread = new Thread(() -> run(caller, blobs), "jangada-backup");
         thread.setDaemon(true);
         try {
             thread.start();
@@ -82,12 +92,14 @@ final class Backups {
         }
     }
 
-    private void run(BlobStream blobs) {
-        try {
+    private void run(Caller caller, BlobStream blobs) {
+        try (BackupState state = hold()) {
+            // A snapshot with users may have replaced an empty store since the call was checked.
+            access.requireRoot(caller);
             if (settings.forEtcd()) {
-                writeForEtcd(blobs);
+                writeForEtcd(state, blobs);
             } else {
-                write(blobs);
+                write(state, blobs);
             }
             blobs.end(null);
         } catch (ClientGoneException e) {
@@ -100,25 +112,22 @@ final class Backups {
         }
     }
 
-    private void write(BlobStream blobs) throws IOException {
-        try (BackupState state = hold()) {
-            BackupHeader header = new BackupHeader(
-                    clusterView.cluster(),
-                    clusterView.self(),
-                    state.appliedIndex(),
-                    state.appliedTerm(),
-                    state.revision(),
-                    new SecureRandom().nextLong());
-            BackupWriter.write(header, state::writeTo, blobs);
-            LOG.info("sent a backup of revision {} with {} bytes", header.revision(), blobs.sent);
-        }
+    private void write(BackupState state, BlobStream blobs) throws IOException {
+        BackupHeader header = new BackupHeader(
+                clusterView.cluster(),
+                clusterView.self(),
+                state.appliedIndex(),
+                state.appliedTerm(),
+                state.revision(),
+                new SecureRandom().nextLong());
+        BackupWriter.write(header, state::writeTo, blobs);
+        LOG.info("sent a backup of revision {} with {} bytes", header.revision(), blobs.sent);
     }
 
     /** The file can start only when its size is known. Until then, empty messages show that this member works. */
-    private void writeForEtcd(BlobStream blobs) throws ClientGoneException {
+    private void writeForEtcd(BackupState state, BlobStream blobs) throws ClientGoneException {
         Scratch.Place scratch = new Scratch.Place(settings.folder(), settings.reserveBytes() + MARGIN_BYTES);
-        try (EtcdExport export = new EtcdExport(scratch, Map.of());
-                BackupState state = hold()) {
+        try (EtcdExport export = new EtcdExport(scratch, Map.of())) {
             state.forEachRecord(export.andThen((key, value) -> blobs.keepAlive()));
             Progress progress = (step, done, total) -> blobs.keepAlive();
             export.write(state.appliedIndex(), state.revision(), state.compactRevision(), blobs, progress)

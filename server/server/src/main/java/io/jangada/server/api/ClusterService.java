@@ -32,6 +32,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final ClusterView clusterView;
     private final ClusterRequests<KvResponse> requests;
     private final MembershipRequests membership;
+    private final RootCalls asRoot;
     private final EtcdHeaders headers;
     private final ServerLimits limits;
     private final StoreReads reads;
@@ -40,6 +41,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         this.clusterView = backend.clusterView();
         this.requests = backend.requests();
         this.membership = backend.membership();
+        this.asRoot = new RootCalls(backend);
         this.headers = headers;
         this.limits = limits;
         this.reads = new StoreReads(backend.readPool());
@@ -71,7 +73,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
         UnaryCall<MemberAddResponse> call = UnaryCall.begin("member add", observer, limits);
-        call.step(() -> {
+        asRoot.run(call, () -> {
             List<HttpUrl> urls = MemberChanges.peerUrls(request.getPeerURLsList());
             MemberAddress address = new MemberAddress("", urls, List.of());
             NodeId id = MemberChanges.newIdentity();
@@ -123,8 +125,10 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private <T extends MessageLite> void change(UnaryCall<T> call, MembershipRequests.Plan plan, Supplier<T> answer) {
-        call.step(() -> reads.sendAfterChange(
-                call, membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
+        asRoot.run(
+                call,
+                () -> reads.sendAfterChange(
+                        call, membership.change(plan, call.deadlineNanos(), call.eventLoop()), now -> answer.get()));
     }
 
     private List<Member> members() {

@@ -50,6 +50,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ServerLimits limits;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
+    private final RootCalls asRoot;
     private final Backups backups;
     private final Executor wholeStoreReads;
     private final StoreReads reads;
@@ -65,8 +66,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.limits = limits;
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
+        this.asRoot = new RootCalls(backend);
         this.backups = new Backups(
                 backend.store(),
+                backend.access(),
                 backend.clusterView(),
                 headers,
                 backend.limits().backups());
@@ -93,7 +96,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 call.reply(this::moved);
                 return;
             }
-            call.replyAfter(membership.transfer(target, call.deadlineNanos(), call.eventLoop()), leader -> moved());
+            asRoot.run(
+                    call,
+                    () -> call.replyAfter(
+                            membership.transfer(target, call.deadlineNanos(), call.eventLoop()), leader -> moved()));
         });
     }
 

@@ -42,6 +42,7 @@ public final class ClusterRequests<R> {
     private final BiConsumer<Object, Throwable> proposalEnded = this::proposalEnded;
     private final BiConsumer<Object, Throwable> readEnded = this::readEnded;
     private final Deadlines deadlines = new Deadlines();
+    private volatile boolean hasBeenCurrent;
 
     public ClusterRequests(RaftNode<R> node, LeaderWatch watch, int maxPending) {
         this.node = node;
@@ -88,7 +89,16 @@ public final class ClusterRequests<R> {
 
     /** Returns a future that completes when this node's store is recent enough for a linearizable read. */
     public CompletableFuture<Long> readBarrier(long deadlineNanos, ScheduledExecutorService timer) {
-        return admit(node::readBarrier, false, deadlineNanos, timer);
+        CompletableFuture<Long> barrier = admit(node::readBarrier, false, deadlineNanos, timer);
+        if (!hasBeenCurrent) {
+            barrier.thenRun(() -> hasBeenCurrent = true);
+        }
+        return barrier;
+    }
+
+    /** Returns whether a read barrier has succeeded since the start of the node. */
+    public boolean hasBeenCurrent() {
+        return hasBeenCurrent;
     }
 
     /** Returns the number of requests in progress. */

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,9 +59,29 @@ class MembershipServicesTest {
             port.client().build(MaintenanceGrpc.MaintenanceBlockingStub.class);
     private final AdminGrpc.AdminBlockingStub admin = port.client().build(AdminGrpc.AdminBlockingStub.class);
 
+    /** A server passes a read barrier at its start. */
+    @BeforeEach
+    void catchUp() {
+        cluster.memberList(MemberListRequest.newBuilder().setLinearizable(true).build());
+    }
+
     @AfterEach
     void close() {
         port.close();
+    }
+
+    /** An empty store cannot show whether the caller needs to be root. */
+    @Test
+    void aMemberThatWasNeverUpToDateChangesNothing() {
+        try (TestPort fresh = new TestPort()) {
+            fresh.node().failNext(new IllegalStateException("the store is still being restored"));
+            ClusterGrpc.ClusterBlockingStub anonymous = fresh.client().build(ClusterGrpc.ClusterBlockingStub.class);
+            assertThatThrownBy(() -> anonymous.memberRemove(MemberRemoveRequest.newBuilder()
+                            .setID(TestPort.OTHER.value())
+                            .build()))
+                    .isInstanceOf(StatusRuntimeException.class);
+            assertThat(fresh.node().changes()).isEmpty();
+        }
     }
 
     @Test
