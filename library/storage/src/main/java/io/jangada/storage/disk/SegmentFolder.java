@@ -20,11 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A move copies the segments, and takes effect when it replaces or deletes {@code SEGMENTS}. Before that, it records
  * both paths, so that the next call can delete the copy that a crash has left.
+ *
+ * <p>The file {@code OWNER} beside the segments names the folder of the node, so that a copy of it cannot change them.
  */
 public final class SegmentFolder {
     private static final String CURRENT = "SEGMENTS";
     private static final String NEXT = "SEGMENTS.next";
     private static final String PREVIOUS = "SEGMENTS.previous";
+    private static final String OWNER = "OWNER";
     private static final String LOCK = "LOCK";
     private static final Pattern SEGMENT_FILE = Pattern.compile("[0-9a-f]{16}\\.(log|spare)|next\\.tmp");
 
@@ -52,13 +55,28 @@ public final class SegmentFolder {
             deleteOthers(own, current);
             Path wanted = parent == null ? null : RealDisk.created(parent);
             if (wanted == null ? current.equals(own) : !current.equals(own) && wanted.equals(current.getParent())) {
-                return current;
+                return claim(own, current);
             }
             // Each move uses a new name, so that followMoved never finds an outdated copy.
             String name = "log-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
             move(own, current, wanted == null ? own : wanted.resolve(name));
-            return of(own);
+            return claim(own, of(own));
         }
+    }
+
+    private static Path claim(Path own, Path segments) throws IOException {
+        if (!segments.equals(own) && !own.equals(read(segments.resolve(OWNER)))) {
+            write(segments, OWNER, own);
+        }
+        return segments;
+    }
+
+    /** Returns the folder of another node that uses these segments, or null. */
+    private static @Nullable Path otherOwner(Path own, Path segments) throws IOException {
+        Path owner = read(segments.resolve(OWNER));
+        Path named = owner == null ? null : read(owner.resolve(CURRENT));
+        boolean uses = named != null && Files.exists(named) && Files.isSameFile(named, segments);
+        return owner != null && uses && !Files.isSameFile(owner, own) ? owner : null;
     }
 
     /** Returns the folder with the segments of this node. */
@@ -71,6 +89,11 @@ public final class SegmentFolder {
             throw new IOException("the log of " + own + " is missing: the file " + CURRENT + " there names "
                     + (recorded == null ? "no folder" : recorded)
                     + ". Mount its disk, or configure the folder to which it was moved");
+        }
+        Path owner = otherOwner(own, recorded);
+        if (owner != null) {
+            throw new IOException("the log in " + recorded + " belongs to " + owner + ", of which " + own
+                    + " is a copy. Copy the folder of the log too and configure that copy, or delete the original");
         }
         return recorded.toRealPath();
     }
@@ -85,10 +108,10 @@ public final class SegmentFolder {
         return name.equals(CURRENT) || name.equals(NEXT) || name.equals(PREVIOUS);
     }
 
-    /** Records the new path if the operator has moved the segments, or has mounted their disk elsewhere. */
+    /** Records the new path if the operator has moved or copied the segments, or has mounted their disk elsewhere. */
     private static void followMoved(Path own, Path parent) throws IOException {
         Path recorded = read(own.resolve(CURRENT));
-        if (recorded != null && !Files.isDirectory(recorded)) {
+        if (recorded != null && (!Files.isDirectory(recorded) || otherOwner(own, recorded) != null)) {
             Path moved = parent.resolve(String.valueOf(recorded.getFileName()));
             if (Files.isDirectory(moved)) {
                 write(own, NEXT, moved.toRealPath());
@@ -147,7 +170,7 @@ public final class SegmentFolder {
 
     private static void deleteSegments(Path folder, boolean withFolder) throws IOException {
         for (String name : RealDisk.namesIn(folder)) {
-            if (contains(name) || (withFolder && name.equals(LOCK))) {
+            if (contains(name) || (withFolder && (name.equals(LOCK) || name.equals(OWNER)))) {
                 Files.delete(folder.resolve(name));
             }
         }

@@ -3,7 +3,6 @@ package io.jangada.storage.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,15 +57,37 @@ class SegmentFolderTest {
     }
 
     @Test
-    void aCopyOfTheFolderCannotUseTheSegmentsOfARunningNode() throws IOException {
+    void aCopyOfTheFolderCannotUseTheSegmentsOfTheOriginal() throws IOException {
         Path target = SegmentFolder.place(own, root.resolve("wal"));
-        Path copy = Files.createDirectory(root.resolve("copy"));
-        Files.copy(own.resolve("SEGMENTS"), copy.resolve("SEGMENTS"));
-        Closeable lock = RealDisk.open(own).lock("LOCK");
-        try (lock) {
-            assertThatThrownBy(() -> RealDisk.open(copy).lock("LOCK")).isInstanceOf(DiskLockedException.class);
-            assertThatThrownBy(() -> SegmentFolder.place(copy, null)).isInstanceOf(DiskLockedException.class);
-        }
+        Path copy = copyOf(own, root.resolve("copy"));
+        assertThatThrownBy(() -> RealDisk.open(copy).lock("LOCK")).hasMessageContaining("belongs to " + own);
+        assertThatThrownBy(() -> SegmentFolder.place(copy, null)).hasMessageContaining("belongs to " + own);
+        assertThatThrownBy(() -> SegmentFolder.place(copy, root.resolve("wal"))).hasMessageContaining("belongs to");
         assertThat(target.resolve(SEGMENT)).hasContent("entries");
+    }
+
+    @Test
+    void aCopyOfBothFoldersLeavesTheOriginalsUnchanged() throws IOException {
+        Path target = SegmentFolder.place(own, root.resolve("wal"));
+        Path copied = copyOf(target, root.resolve("wal.bak").resolve(target.getFileName()));
+        assertThat(SegmentFolder.place(copyOf(own, root.resolve("copy")), root.resolve("wal.bak")))
+                .isEqualTo(copied);
+        assertThat(SegmentFolder.place(own, root.resolve("wal")).resolve(SEGMENT))
+                .hasContent("entries");
+    }
+
+    @Test
+    void aMovedFolderKeepsItsSegments() throws IOException {
+        Path target = SegmentFolder.place(own, root.resolve("wal"));
+        assertThat(SegmentFolder.place(Files.move(own, root.resolve("moved")), root.resolve("wal")))
+                .isEqualTo(target);
+    }
+
+    private static Path copyOf(Path folder, Path copy) throws IOException {
+        Files.createDirectories(copy);
+        for (String name : RealDisk.namesIn(folder)) {
+            Files.copy(folder.resolve(name), copy.resolve(name));
+        }
+        return copy;
     }
 }
