@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -44,7 +45,7 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
                     Socket socket = connect(node)) {
                 return exchange(encrypt(socket, node, credentials, tls), greeting);
             } catch (SSLException e) {
-                if (!tls.acceptsPlainText()) {
+                if (!tls.acceptsPlainText() || e.getCause() instanceof CertificateException) {
                     throw new IOException("TLS handshake: " + TlsHandshake.explain(e), e);
                 }
             }
