@@ -91,9 +91,11 @@ final class RecoverCommand implements Callable<Integer> {
                 out().println("Nothing was changed.");
                 return ExitCode.FAILED;
             }
+            recovery.setRaising(!bump.isNone());
             ForcedMembership.Survivor done = recovery.force(after);
             if (!bump.isNone()) {
                 out().println("The cluster continues at revision " + recovery.raise(done, bump) + ".");
+                recovery.setRaising(false);
             }
             out().println("Done: entry " + done.lastIndex() + " of term " + done.lastTerm()
                     + " contains the new membership. Start the server as usual, then add members"

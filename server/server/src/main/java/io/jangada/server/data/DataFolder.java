@@ -26,7 +26,7 @@ final class DataFolder implements AutoCloseable {
             "raft/raft.db", "Consul, Nomad or Vault",
             "version-2", "ZooKeeper");
 
-    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|raft|kv";
+    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|RAISING|raft|kv";
 
     private final Path path;
     private final FileChannel lockFile;
@@ -101,6 +101,11 @@ final class DataFolder implements AutoCloseable {
 
     Path log() {
         return path.resolve("raft");
+    }
+
+    /** Returns the file that exists while a recovery has forced the membership, but not raised the revision. */
+    Path raisingMark() {
+        return path.resolve("RAISING");
     }
 
     Path store() {

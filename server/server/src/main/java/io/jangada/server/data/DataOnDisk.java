@@ -35,6 +35,10 @@ public final class DataOnDisk implements ServerData {
 
     @Override
     public Identity identity(@Nullable PeerTls tls) throws IOException {
+        if (Files.exists(folder.raisingMark())) {
+            throw new StartException("jangada recover was interrupted before it raised the revision in " + place()
+                    + ", so watches would miss changes. Repeat that command");
+        }
         Identity identity = FirstStart.identity(config, folder, tls);
         // This creates the folder of the log, so it must follow the decision whether this is the first start.
         if (config.storage().walDir() != null || Files.isDirectory(folder.log())) {

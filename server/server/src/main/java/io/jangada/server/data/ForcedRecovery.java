@@ -1,5 +1,6 @@
 package io.jangada.server.data;
 
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -9,6 +10,7 @@ import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.ForcedMembership;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,6 +136,16 @@ public final class ForcedRecovery implements AutoCloseable {
     /** Returns name and identity of a member, for messages. */
     public static String describe(Member member) {
         return member.name().isEmpty() ? member.id().toString() : member.name() + " (" + member.id() + ")";
+    }
+
+    /** Sets whether the revision has yet to be raised. As long as it has, the server refuses to start. */
+    public void setRaising(boolean raising) throws IOException {
+        if (raising) {
+            PrivateFiles.write(folder.raisingMark(), new byte[0]);
+        } else {
+            Files.deleteIfExists(folder.raisingMark());
+        }
+        RealDisk.open(folder.path()).sync();
     }
 
     /** Writes the membership to the log. Repeating this is harmless. */
