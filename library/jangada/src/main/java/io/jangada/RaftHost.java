@@ -188,7 +188,10 @@ public final class RaftHost implements AutoCloseable {
         }
         Resources all = new Resources();
         all.add(opened);
-        endChanges().forEach(node -> all.add(node::close));
+        for (RunningNode<?> node : endChanges()) {
+            node.prepareClose();
+            all.add(node::close);
+        }
         try {
             all.close();
         } catch (IOException e) {

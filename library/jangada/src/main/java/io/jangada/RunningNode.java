@@ -77,12 +77,18 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
         Restore.run(node, PortableSnapshot.asBackup(exported), timeout);
     }
 
+    /** Starts the leadership transfer of {@link #close}, so that the transfers of many nodes overlap. */
+    void prepareClose() {
+        CompletableFuture<Void> unused = node.prepareClose();
+    }
+
     /**
-     * Stops the threads, then the connections, then closes the files. The log is last: it holds the lock of the folder.
+     * Transfers the leadership, stops the threads, then the connections, then closes the files. The log is last: it
+     * holds the lock of the folder.
      */
     @Override
     public void close() {
-        super.close();
+        node.closeAfterTransfer();
         Resources all = new Resources();
         all.add(afterClose::run);
         // If a thread still waits for a hanging disk, the folder stays locked, so that no other node writes to it.

@@ -47,6 +47,20 @@ final class LocalNetworkTest {
         }
     }
 
+    /** The election timeouts are longer than the wait for the command, so only a transfer lets it succeed. */
+    @Test
+    void aLeaderThatIsClosedTransfersItsLeadership() throws Exception {
+        try (RaftNode<?> first = start(1);
+                RaftNode<?> second = start(2);
+                RaftNode<?> third = start(3)) {
+            List<RaftNode<?>> nodes = List.of(first, second, third);
+            StableLeader.await(nodes);
+            int leader = (int) first.status().raft().leader().value() - 1;
+            nodes.get(leader).close();
+            assertThat(nodes.get((leader + 1) % 3).propose(new byte[1])).succeedsWithin(25, TimeUnit.SECONDS);
+        }
+    }
+
     @Test
     void anIdentityCanBeUsedOnlyOnce() throws Exception {
         try (RaftNode<?> node = start(1)) {

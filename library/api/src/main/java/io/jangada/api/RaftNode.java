@@ -327,6 +327,9 @@ public interface RaftNode<R> extends AutoCloseable {
      * Stops this node. Open requests fail with a {@link io.jangada.api.error.NodeClosedException} or an
      * {@link io.jangada.api.error.OutcomeUnknownException}.
      *
+     * <p>A leader that a builder has started first transfers its leadership, if another voter can take over. It waits
+     * for that at most for the longest election timeout, or three seconds if that is less.
+     *
      * <p>Returns when the threads of the node have ended and its files are closed, but after ten seconds at the latest.
      * If a callback, a query, the state machine or the disk has not returned by then, the log names it, and its thread
      * ends when it returns.

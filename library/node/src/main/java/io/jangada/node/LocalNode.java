@@ -39,6 +39,7 @@ import io.jangada.node.loop.CurrentConfig;
 import io.jangada.node.loop.EffectExecutor;
 import io.jangada.node.loop.InboxReceiver;
 import io.jangada.node.loop.InboxWriter;
+import io.jangada.node.loop.LeaderExit;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
@@ -97,6 +98,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final NodeLoop<R> loop;
     private final NodeLifecycle<R> lifecycle;
     private final InboxWriter<R> writer;
+    private final LeaderExit exit;
     private final CallbackExecutor callbacks = new CallbackExecutor();
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
@@ -143,6 +145,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 initial.raft().self(), loop, journal, applier, background, snapshots, callbacks, listeners, clock);
         this.writer =
                 new InboxWriter<>(config, inbox, admission, loop, applier, lifecycle, callbacks, listeners, clock);
+        this.exit = new LeaderExit(this, clock);
         executor.connectToMembers();
     }
 
@@ -154,7 +157,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-        ports.transport().register(config.group(), new InboxReceiver(node.inbox));
+        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit));
         return node;
     }
 
@@ -403,7 +406,24 @@ public final class LocalNode<R> implements CommandIntake<R> {
     }
 
     /**
-     * Stops the threads and fails all open requests. The ports stay open: their owner closes them afterwards, unless
+     * Starts to transfer the leadership of this node, which is about to close. Further calls have no effect. The future
+     * completes when another node leads or none can take over, and never fails.
+     */
+    public CompletableFuture<Void> prepareClose() {
+        return exit.begin();
+    }
+
+    /**
+     * Waits for {@link #prepareClose}, at most for the longest election timeout or three seconds. Then closes this node
+     * as {@link #close} does, within the rest of its ten seconds. A node without threads closes at once.
+     */
+    public void closeAfterTransfer() {
+        lifecycle.close(CLOSE_LIMIT, exit::await);
+    }
+
+    /**
+     * Stops the threads and fails all open requests, without a leadership transfer.
+     * The ports stay open: their owner closes them afterwards, unless
      * {@link #usesPorts} returns true.
      *
      * <p>Returns after ten seconds at the latest, even if a callback, a query, the state machine or a disk still
@@ -417,7 +437,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     }
 
     void close(Duration limit) {
-        lifecycle.close(limit);
+        lifecycle.close(limit, () -> {});
     }
 
     /**

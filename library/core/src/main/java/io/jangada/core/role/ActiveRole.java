@@ -19,13 +19,14 @@ import io.jangada.core.model.RoleName;
 import io.jangada.core.snapshot.LogCompaction;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.EventHandler;
+import io.jangada.core.step.Refusal;
 import java.util.function.Predicate;
 
 /**
  * The role of a node in one term. A new object is created for each role and term, so no state of a role outlives it.
  *
  * <p>This class contains the reactions that all roles share. {@link TermGate} has already compared the terms: except
- * for pre-votes and repairs, each message that arrives here is of the current term.
+ * for pre-votes, repairs and responses to forwarded commands, each message that arrives here is of the current term.
  */
 abstract sealed class ActiveRole implements EventHandler, MessageHandler permits NonLeader, Leader {
     final Context context;
@@ -101,6 +102,17 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
                 new PreVoteResponse(context.self(), message.from(), message.term(), context.term(), granted));
     }
 
+    /** The response states what happened to one request id, which a later term does not change. */
+    @Override
+    public final void onForwardResponse(ForwardResponse message) {
+        switch (message.outcome()) {
+            case APPENDED -> context.out().appended(message.requestId(), message.index(), message.entryTerm());
+            case NOT_LEADER -> context.out().refuse(message.requestId(), Refusal.NOT_LEADER, NodeId.NONE);
+            case NO_SPACE -> context.out().refuse(message.requestId(), Refusal.NO_SPACE, message.from());
+            case OVERLOADED, REFUSED -> context.out().refuse(message.requestId(), Refusal.OVERLOADED, leader());
+        }
+    }
+
     // Messages of a leader. Only followers expect them: TermGate makes a candidate a follower first, and a term has no
     // second leader, so a leader receives none from a correct node.
 
@@ -128,9 +140,6 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
 
     @Override
     public void onTimeoutNow(TimeoutNow message) {}
-
-    @Override
-    public void onForwardResponse(ForwardResponse message) {}
 
     @Override
     public void onReadIndexResponse(ReadIndexResponse message) {}

@@ -8,7 +8,6 @@ import io.jangada.core.message.ChangeResponse;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
-import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.ReadIndexRequest;
@@ -226,16 +225,6 @@ final class Follower extends NonLeader {
             } else {
                 context.out().refuse(proposal.requestId(), Refusal.NOT_LEADER, leader);
             }
-        }
-    }
-
-    @Override
-    public void onForwardResponse(ForwardResponse message) {
-        switch (message.outcome()) {
-            case APPENDED -> context.out().appended(message.requestId(), message.index(), message.entryTerm());
-            case NOT_LEADER -> context.out().refuse(message.requestId(), Refusal.NOT_LEADER, NodeId.NONE);
-            case NO_SPACE -> context.out().refuse(message.requestId(), Refusal.NO_SPACE, message.from());
-            case OVERLOADED, REFUSED -> context.out().refuse(message.requestId(), Refusal.OVERLOADED, leader);
         }
     }
 

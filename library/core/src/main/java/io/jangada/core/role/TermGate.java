@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
@@ -19,6 +20,7 @@ import io.jangada.core.model.NodeId;
  *   <li>Same term: a candidate that receives a message of the term's leader follows it (§5.2).
  *   <li>Lower term: the response contains the current term, which the sender then adopts.
  *   <li>Pre-votes are about a future term, and repairs are valid in any term, so the roles receive both unchecked.
+ *   <li>The response to a forwarded command is still true in a later term, so the roles receive it too.
  * </ul>
  *
  * {@link SenderFilter} decides before that whether the sender is accepted. Extension messages change no term, so they
@@ -54,7 +56,7 @@ final class TermGate {
         }
         if (message instanceof PreVoteResponse response && response.currentTerm() > context.term()) {
             transitions.toFollowerInTerm(response.currentTerm(), NodeId.NONE);
-        } else if (isValidInAnyTerm(message)) {
+        } else if (isValidInAnyTerm(message) || (message instanceof ForwardResponse && isOutdated(message))) {
             message.accept(transitions.role());
         } else if (isOutdated(message)) {
             Rejections.reject(context, message);

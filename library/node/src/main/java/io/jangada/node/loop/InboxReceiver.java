@@ -10,9 +10,10 @@ import io.jangada.node.request.Inbox;
 import java.util.Set;
 
 /** Passes the calls of the transport to the inbox of a node, and decodes extension messages. */
-public record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
+public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageReceiver {
     @Override
     public void receive(Message message) {
+        exit.heard(message.from());
         inbox.receive(ExtensionCodec.decode(message));
     }
 
@@ -23,6 +24,7 @@ public record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
 
     @Override
     public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
+        exit.heard(peer);
         inbox.connected(peer, incarnation, readsIdentity);
     }
 
@@ -34,7 +36,7 @@ public record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
     @Override
     public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
         inbox.event(new Event.PeerFeatures(peer, features));
-        inbox.connected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
+        peerConnected(peer, incarnation, features.contains(PeerFeature.GROUP_IDENTITY));
     }
 
     @Override
@@ -54,6 +56,7 @@ public record InboxReceiver(Inbox<?> inbox) implements MessageReceiver {
 
     @Override
     public void notSent(Message message) {
+        exit.notSent(message);
         if (Redelivery.isRequestOrAnswer(ExtensionCodec.decode(message))) {
             inbox.notSent(message);
         }

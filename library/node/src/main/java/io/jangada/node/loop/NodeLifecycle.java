@@ -125,23 +125,31 @@ public final class NodeLifecycle<R> {
         return portsInUse;
     }
 
-    /** Stops the threads and fails all open requests, within this limit. */
-    public void close(Duration limit) {
+    /**
+     * Stops the threads and fails all open requests, within this limit.
+     *
+     * @param whileRunning runs first if the node has running threads; its time counts for the limit
+     */
+    public void close(Duration limit, Runnable whileRunning) {
         // Check this before taking the monitor, because the thread that holds it waits for the threads of the node.
         if (callbacks.isCurrent() || runners.values().stream().anyMatch(WorkerRunner::isCurrent)) {
             throw new IllegalStateException(
                     "close() cannot be called in a callback, because it waits for the threads of the"
                             + " node, and this is one of them; call it on another thread");
         }
-        stop(limit);
+        long startNanos = System.nanoTime();
+        if (isRunning()) {
+            whileRunning.run();
+        }
+        stop(limit, System.nanoTime() - startNanos);
     }
 
-    private synchronized void stop(Duration limit) {
+    private synchronized void stop(Duration limit, long usedNanos) {
         if (closed) {
             return;
         }
         closed = true;
-        Shutdown<R> shutdown = new Shutdown<>(self, loop, journal, applier, snapshots, callbacks, limit);
+        Shutdown<R> shutdown = new Shutdown<>(self, loop, journal, applier, snapshots, callbacks, limit, usedNanos);
         shutdown.stop(runners);
         portsInUse = shutdown.portsInUse();
         stopped = true;

@@ -88,7 +88,7 @@ final class Redelivery<R> {
         RaftStatus status = loop.raftStatus();
         boolean toLeader = !status.leads() && status.leader().equals(peer);
         if (toLeader) {
-            for (Request.Propose<R> command : requests.proposals().repeatUnanswered()) {
+            for (Request.Propose<R> command : requests.proposals().repeatUnanswered(status.term())) {
                 again.add(new ForwardRequest(status.self(), peer, command.term, command.id, command.command()));
             }
         }

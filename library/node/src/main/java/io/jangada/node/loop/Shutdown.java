@@ -47,7 +47,8 @@ final class Shutdown<R> {
             Applier<R> applier,
             SnapshotWorker snapshots,
             CallbackExecutor callbacks,
-            Duration limit) {
+            Duration limit,
+            long usedNanos) {
         this.self = self;
         this.loop = loop;
         this.journal = journal;
@@ -55,7 +56,7 @@ final class Shutdown<R> {
         this.snapshots = snapshots;
         this.callbacks = callbacks;
         this.limit = limit;
-        this.untilNanos = System.nanoTime() + limit.toNanos();
+        this.untilNanos = System.nanoTime() + limit.toNanos() - usedNanos;
     }
 
     private long leftNanos() {

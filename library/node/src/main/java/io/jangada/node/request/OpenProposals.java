@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * The commands that clients of this node have proposed and that have not been passed to the applier yet.
  *
  * <p>A command that no leader accepts is held, and submitted again when there is a leader, because a rejected command
- * had no effect. If leadership changes after a command was submitted, its outcome is unknown. The node never repeats
- * such a command.
+ * had no effect. The node never repeats a command that a leader may have appended.
+ *
+ * <p>A command stays open in the term after its submission, until it is an election timeout old. After a leadership
+ * transfer, the previous leader still answers it, and the next one commits its entry. After any other change of the
+ * leadership, its outcome is unknown.
  */
 public final class OpenProposals<R> {
     private final Map<Long, Request.Propose<R>> open = new LinkedHashMap<>();
@@ -34,6 +37,9 @@ public final class OpenProposals<R> {
     private final int maxOpen;
     private final long maxCommandBytes;
     private long commandBytes;
+    /** The term of this node at the latest change of the leadership. */
+    private long term;
+
     private long nextScanNanos = Long.MIN_VALUE / 2;
     /** A lower bound of the open deadlines, which need not be in order of arrival; valid if any command is open. */
     private long firstDeadlineNanos;
@@ -96,13 +102,13 @@ public final class OpenProposals<R> {
     }
 
     /**
-     * Returns the commands that were submitted and that no leader has answered, and marks them as repeated. The leader
-     * of their term accepts each id at most once, so it is safe to send them to it again.
+     * Returns the commands that were submitted in this term and that no leader has answered, and marks them as
+     * repeated. The leader of their term accepts each id at most once, so it is safe to send them to it again.
      */
-    public List<Request.Propose<R>> repeatUnanswered() {
+    public List<Request.Propose<R>> repeatUnanswered(long inTerm) {
         List<Request.Propose<R>> unanswered = new ArrayList<>();
         for (Request.Propose<R> proposal : open.values()) {
-            if (!proposal.isHeld() && proposal.index == 0) {
+            if (!proposal.isHeld() && proposal.index == 0 && proposal.term == inTerm) {
                 proposal.repeated = true;
                 unanswered.add(proposal);
             }
@@ -193,17 +199,21 @@ public final class OpenProposals<R> {
         // NOT_NOW: the leader transfers its leadership. The next leader follows soon, so the command waits for it even
         // if this node does not forward.
         if (refused.reason() == Refusal.NOT_NOW || (refused.reason() == Refusal.NOT_LEADER && holdUntilLeader)) {
-            proposal.held(nowNanos);
+            // If the next leader is known already, no later change would submit the command.
+            boolean due = proposal.term < term;
+            proposal.held(due ? nowNanos - retryNanos : nowNanos);
+            nextScanNanos = due ? nowNanos : nextScanNanos;
         } else {
             fail(proposal, RequestErrors.of(refused));
         }
     }
 
     /**
-     * Handles a change of term, role or leader: commands that were submitted before it fail with an unknown outcome.
-     * Returns the held commands if there is a leader for them.
+     * Handles a change of term, role or leader: commands that were submitted before it fail with an unknown outcome,
+     * unless the change can be a leadership transfer. Returns the held commands if there is a leader for them.
      */
     public List<Request.Propose<R>> leadershipChanged(RaftStatus status) {
+        term = status.term();
         List<Request.Propose<R>> again = new ArrayList<>();
         for (Iterator<Request.Propose<R>> all = open.values().iterator(); all.hasNext(); ) {
             Request.Propose<R> proposal = all.next();
@@ -211,7 +221,7 @@ public final class OpenProposals<R> {
                 if (!status.leader().isNone()) {
                     again.add(proposal);
                 }
-            } else if (proposal.term != status.term() || status.leader().isNone()) {
+            } else if (proposal.term == term ? status.leader().isNone() : proposal.term + 1 != term) {
                 all.remove();
                 changed(-proposal.weight);
                 releaseCommand(proposal);
@@ -245,8 +255,11 @@ public final class OpenProposals<R> {
                 continue;
             }
             firstNanos = proposal.deadlineNanos - firstNanos < 0 ? proposal.deadlineNanos : firstNanos;
-            if (!status.leader().isNone() && proposal.isHeld() && nowNanos - proposal.changedAtNanos >= retryNanos) {
+            boolean waited = nowNanos - proposal.changedAtNanos >= retryNanos;
+            if (waited && proposal.isHeld() && !status.leader().isNone()) {
                 again.add(proposal);
+            } else if (waited && !proposal.isHeld() && proposal.term != status.term()) {
+                fail(proposal, leadershipChangedError(proposal));
             }
         }
         firstDeadlineNanos = firstNanos;

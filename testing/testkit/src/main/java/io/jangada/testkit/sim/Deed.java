@@ -115,5 +115,7 @@ public enum Deed {
     /** A commit notice has waited for the next message. */
     NOTICE_DELAYED,
     /** A node has stopped because a write to its full disk failed. */
-    STOPPED_BY_FULL_DISK
+    STOPPED_BY_FULL_DISK,
+    /** A leader has transferred its leadership before it was closed. */
+    TRANSFER_BEFORE_CLOSE
 }

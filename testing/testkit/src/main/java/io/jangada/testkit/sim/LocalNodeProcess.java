@@ -91,6 +91,11 @@ public final class LocalNodeProcess implements SimProcess {
     }
 
     @Override
+    public CompletableFuture<Void> prepareClose() {
+        return local.prepareClose();
+    }
+
+    @Override
     public RaftNode<Long> node() {
         return node;
     }

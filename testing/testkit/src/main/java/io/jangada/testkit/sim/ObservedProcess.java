@@ -63,6 +63,11 @@ final class ObservedProcess implements SimProcess {
     }
 
     @Override
+    public CompletableFuture<Void> prepareClose() {
+        return real.prepareClose();
+    }
+
+    @Override
     public RaftNode<Long> node() {
         return real.node();
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,7 @@ final class SimApplication {
         repeat(Activity.RESTORES, 8, restores::save);
         repeat(Activity.RESTORES, 4, process -> ifSupported(leaderOr(process), restores::restore));
         repeat(Activity.CLOSES, 10, this::closeAndRestart);
+        repeat(Activity.CLOSES, 10, process -> transferAndClose(leaderOr(process)));
     }
 
     /** Runs an action at a random node, on average once in this number of election timeouts. */
@@ -188,6 +190,26 @@ final class SimApplication {
         if (chance.chance(0.6)) {
             world.scheduler().after(proposals.gapNanos(), () -> ifSupported(stopped ? null : process, this::burst));
         }
+    }
+
+    /** Closes a node as the builders do. The clients continue during its leadership transfer. */
+    private void transferAndClose(ObservedProcess process) {
+        SimNode node = process.host();
+        if (!node.isRunning() || node.isInTurn() || node.isWiped()) {
+            return;
+        }
+        boolean led = node.leads();
+        CompletableFuture<Void> prepared = process.prepareClose();
+        process.expectEnd("prepareClose", prepared, null);
+        process.then(prepared, (nothing, failure) -> world.scheduler().after(1, () -> {
+            if (!stopped && process.isAlive()) {
+                NodeId next = process.node().status().raft().leader();
+                if (led && !next.isNone() && !next.equals(node.id())) {
+                    world.stats().deed(Deed.TRANSFER_BEFORE_CLOSE);
+                }
+                closeAndRestart(process);
+            }
+        }));
     }
 
     private void closeAndRestart(ObservedProcess process) {

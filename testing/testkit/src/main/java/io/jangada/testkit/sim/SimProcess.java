@@ -50,6 +50,11 @@ public interface SimProcess {
         throw new UnsupportedOperationException(getClass() + " cannot restore backups");
     }
 
+    /** Starts the leadership transfer that precedes the close of a node. The future completes when it has ended. */
+    default CompletableFuture<Void> prepareClose() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Starts a node on a machine. */
     @FunctionalInterface
     interface Factory {
