@@ -27,6 +27,7 @@ import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberAnnouncement;
 import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.cluster.MovedMembers;
 import io.jangada.server.cluster.RemovalWatch;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ClientListeners;
@@ -193,7 +194,7 @@ public final class JangadaServer implements AutoCloseable {
                 ClusterFeatures.OWN_LEVEL,
                 KeyValueStore.maxIndexBytes());
         MemberAnnouncement description =
-                new MemberAnnouncement(clusterView, backend.membership(), port.timer(), described);
+                new MemberAnnouncement(clusterView, backend.membership(), port.timer(), described, new MovedMembers(config));
         AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
         DivergenceCheck divergence =
                 new DivergenceCheck(backend, port.timer(), backend.readPool().wholeStore());

@@ -14,6 +14,7 @@ import io.jangada.server.auth.NameCheck;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.MemberAddress;
+import io.jangada.server.cluster.MovedMembers;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.PeerTlsSettings;
 import io.jangada.server.config.SecuritySettings;
@@ -71,13 +72,14 @@ record NodeFactory(
     private RaftNode<KvResponse> startNode(KeyValueStore store, Consumer<String> whenDisowned) throws IOException {
         store.responses().enable();
         SnapshotLimits limits = SnapshotLimits.DEFAULT;
+        MovedMembers moved = new MovedMembers(config);
         Jangada<KvResponse> node = Jangada.builder(store)
                 .cluster(identity.cluster())
                 .self(identity.self(), config.advertisePeerUrl().authority())
                 .listen(config.listenPeerUrl().authority())
                 .membership(identity.initial())
                 .addressReader(text -> MemberAddress.tryParse(text)
-                        .map(address -> address.peerUrls().stream()
+                        .map(address -> moved.peerUrls(address.name(), address.peerUrls()).stream()
                                 .map(HttpUrl::authority)
                                 .collect(Collectors.joining(",")))
                         .orElse(null))
@@ -99,7 +101,9 @@ record NodeFactory(
         if (network != null) {
             node.network(network);
         }
-        return node.start();
+        RaftNode<KvResponse> started = node.start();
+        moved.warnIfUnreachable(identity.self(), started.status().raft().currentMembership());
+        return started;
     }
 
     /**

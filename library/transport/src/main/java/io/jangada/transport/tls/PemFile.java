@@ -99,6 +99,13 @@ public final class PemFile {
             return (X509Certificate) CertificateFactory.getInstance("X.509")
                     .generateCertificate(new ByteArrayInputStream(block.content()));
         } catch (GeneralSecurityException | RuntimeException e) {
+            if (String.valueOf(e.getMessage()).contains("Empty issuer")) {
+                throw problem(
+                        "certificate " + number + " in it has an empty issuer, which Java rejects (RFC 5280,"
+                                + " §4.1.2.4). Give it or its authority a subject, such as a commonName in"
+                                + " cert-manager",
+                        e);
+            }
             // The parsers of the JDK throw unchecked exceptions for some damaged input.
             throw problem(
                     "certificate " + number + " in it is damaged or not supported" + reasonOf(e) + ". Create it again",

@@ -51,6 +51,7 @@ import io.jangada.server.auth.HashedPasswords;
 import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
+import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
@@ -67,6 +68,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     private final Passwords passwords;
     private final HashedPasswords hashedPasswords;
     private final Logins logins;
+    private final LeaderWatch watch;
     private final EtcdHeaders headers;
     private final Commands commands;
     private final ServerLimits limits;
@@ -78,6 +80,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.passwords = new Passwords(backend.budget());
         this.hashedPasswords = new HashedPasswords(backend.clusterView());
         this.logins = new Logins(access, passwords);
+        this.watch = backend.watch();
         this.headers = headers;
         this.commands = commands;
         this.limits = limits;
@@ -91,19 +94,29 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         call.step(() -> {
             Passwords.requireShort(request.getName());
             Passwords.requireShort(request.getPassword());
+            Supplier<CompletableFuture<String>> login = () -> logins.login(
+                    request.getName(),
+                    request.getPassword(),
+                    connection,
+                    call::whenCancelled,
+                    change -> commands.propose(change, Caller.SERVER, call.eventLoop()));
             call.replyAfter(
-                    commands.readBarrier(call)
-                            .thenCompose(index -> logins.login(
-                                    request.getName(),
-                                    request.getPassword(),
-                                    connection,
-                                    call::whenCancelled,
-                                    change -> commands.propose(change, Caller.SERVER, call.eventLoop()))),
+                    withCurrentUsers(login, call),
                     token -> AuthenticateResponse.newBuilder()
                             .setHeader(header())
                             .setToken(token)
                             .build());
         });
+    }
+
+    /**
+     * Runs a login with the latest users. Without a leader, the users that this member knows are enough, so that an
+     * operator can save a backup. A token for a replaced password is invalid on every member that knows the new one.
+     */
+    private CompletableFuture<String> withCurrentUsers(Supplier<CompletableFuture<String>> login, UnaryCall<?> call) {
+        Supplier<CompletableFuture<String>> confirmed =
+                () -> commands.readBarrier(call).thenCompose(index -> login.get());
+        return watch.leaderKnown() ? confirmed.get() : login.get().exceptionallyCompose(failure -> confirmed.get());
     }
 
     private ResponseHeader header() {

@@ -30,14 +30,16 @@ public final class MemberAnnouncement {
     private final MembershipRequests gateway;
     private final ScheduledExecutorService timer;
     private final MemberAddress wanted;
+    private final MovedMembers moved;
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
     public MemberAnnouncement(
-            ClusterView clusterView, MembershipRequests gateway, ScheduledExecutorService timer, MemberAddress wanted) {
+            ClusterView clusterView, MembershipRequests gateway, ScheduledExecutorService timer, MemberAddress wanted, MovedMembers moved) {
         this.clusterView = clusterView;
         this.gateway = gateway;
         this.timer = timer;
         this.wanted = wanted;
+        this.moved = moved;
     }
 
     /** Starts the first check on the timer's thread. */
@@ -78,10 +80,10 @@ public final class MemberAnnouncement {
                 && known.peerUrls().equals(peerUrls(now));
     }
 
-    /** Returns the peer URLs of the membership. Only http is replaced with https, or the reverse, in the own one. */
+    /** Returns the peer URLs of the membership, unless they have moved. The own one gets the scheme that is in use. */
     private List<HttpUrl> peerUrls(Membership now) {
         HttpUrl own = wanted.peerUrls().get(0);
-        return Member.of(clusterView.self(), now).peerUrls().stream()
+        return moved.peerUrls(wanted.name(), Member.of(clusterView.self(), now).peerUrls()).stream()
                 .map(url -> url.authority().equals(own.authority()) ? own : url)
                 .toList();
     }

@@ -26,9 +26,12 @@ public final class ConfigReader {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReader.class);
 
     private final Settings settings;
+    /** True if no connection is opened, so that https:// needs no certificates. */
+    private final boolean offline;
 
-    private ConfigReader(Settings settings) {
+    private ConfigReader(Settings settings, boolean offline) {
         this.settings = settings;
+        this.offline = offline;
     }
 
     /**
@@ -37,7 +40,23 @@ public final class ConfigReader {
      * @throws ConfigException if the configuration is invalid
      */
     public static ServerConfig read(@Nullable Path file, Settings flags, Map<String, String> environment) {
-        return new ConfigReader(merge(file, flags, environment)).read();
+        return new ConfigReader(merge(file, flags, environment), false).read();
+    }
+
+    /**
+     * Reads the configuration of a data folder that is restored from a backup. It needs no certificates. The members
+     * in the flags form a new cluster, even if the file is that of a member that has joined later.
+     */
+    public static ServerConfig readForRestore(@Nullable Path file, Settings flags, Map<String, String> environment) {
+        Settings merged = merge(file, flags, environment);
+        if (flags.get(Setting.INITIAL_CLUSTER).isPresent()) {
+            for (Setting setting : List.of(Setting.JOIN, Setting.INITIAL_CLUSTER_STATE)) {
+                if (flags.get(setting).isEmpty()) {
+                    merged.remove(setting);
+                }
+            }
+        }
+        return new ConfigReader(merged, true).read();
     }
 
     /**
@@ -66,12 +85,15 @@ public final class ConfigReader {
         requireDistinct(listeners, listenPeers);
         Path dataDir = parse(
                 Setting.DATA_DIR, given(Setting.DATA_DIR) ? text(Setting.DATA_DIR) : name + ".jangada", this::path);
-        InitialCluster initial = atFirstStart(
-                dataDir,
-                () -> InitialCluster.read(this, name, listenPeers),
-                () -> InitialCluster.alone(name, listenPeers));
-        HttpUrl advertisedPeer = initial.self().peerUrl();
         TlsReader tls = new TlsReader(new Values());
+        boolean moved = tls.isTrue(Setting.MEMBERS_MOVED);
+        if (moved && !given(Setting.INITIAL_CLUSTER)) {
+            throw invalid(Setting.MEMBERS_MOVED, "the new peer URLs are missing. Set them with --initial-cluster");
+        }
+        Supplier<InitialCluster> listed = () -> InitialCluster.read(this, name, listenPeers);
+        InitialCluster initial =
+                moved ? listed.get() : atFirstStart(dataDir, listed, () -> InitialCluster.alone(name, listenPeers));
+        HttpUrl advertisedPeer = initial.self().peerUrl();
         return new ServerConfig(
                 name,
                 dataDir,
@@ -81,13 +103,14 @@ public final class ConfigReader {
                 advertisedPeer,
                 atFirstStart(dataDir, this::joins, () -> false),
                 initial.members(),
+                moved,
                 given(Setting.JOIN) ? urls(Setting.JOIN, HttpUrl::parseInput) : List.of(),
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 timing(),
                 limits(dataDir),
                 new SecuritySettings(
                         tls.clients(listeners),
-                        tls.peers(listenPeers, advertisedPeer),
+                        offline ? null : tls.peers(listenPeers, advertisedPeer),
                         tls.allowedPeers(),
                         tokens(),
                         console(tls, listeners, advertised)),

@@ -12,7 +12,8 @@ import java.util.List;
  * @param listenPeerUrls the addresses at which it listens for other members
  * @param advertisePeerUrl the address at which other members connect
  * @param joins whether this member joins a running cluster if its data folder is empty
- * @param members the first members of the cluster, including this one; has no meaning for a member that joins
+ * @param members the first members of the cluster, including this one; or the members that a new one asks
+ * @param membersMoved whether the URLs in {@code members} replace those in the membership
  * @param join client URLs of running members, which provide the membership
  * @param history the history that automatic compaction keeps
  */
@@ -25,6 +26,7 @@ public record ServerConfig(
         HttpUrl advertisePeerUrl,
         boolean joins,
         List<InitialMember> members,
+        boolean membersMoved,
         List<HttpUrl> join,
         String clusterToken,
         Timing timing,

@@ -37,7 +37,9 @@ public enum Setting {
             "join",
             "URLS",
             "none",
-            "Client URLs of running members. A member that was added to their cluster needs them at its first start."),
+            "Client URLs of running members. A new member asks them if they are too old to answer on peer URLs."),
+    MEMBERS_MOVED(
+            "members-moved", "true|false", "false", "Whether --initial-cluster has new addresses of the members."),
     INITIAL_CLUSTER_TOKEN(
             "initial-cluster-token", "TEXT", "jangada-cluster", "Distinguishes clusters; the same on all members."),
     HEARTBEAT_INTERVAL("heartbeat-interval", "MS", "50", "Milliseconds between a leader's heartbeats."),

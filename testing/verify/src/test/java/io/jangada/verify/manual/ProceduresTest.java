@@ -1,0 +1,254 @@
+package io.jangada.verify.manual;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.jangada.transport.tls.TlsCredentials;
+import io.jangada.transport.tls.TlsFiles;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.CertificateProfile.Use;
+import io.jangada.transport.x509.KeyedCertificate;
+import io.jangada.verify.process.EtcdProcess;
+import io.jangada.verify.process.TreeRemoval;
+import io.jangada.verify.process.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the procedures of the manual on three members with TLS and users. The commands come from its pages. */
+@Tag("slow")
+@Timeout(400)
+final class ProceduresTest {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final ManualSection SETUP = ManualSection.of("starting-a-cluster", "With TLS and users");
+    private static final String START = "jangada server --config n1.yaml";
+    private static final int[] ALL = {1, 2, 3};
+
+    private final Path folder;
+    private final ManualMachines machines;
+
+    ProceduresTest(@TempDir Path folder) {
+        this.folder = folder;
+        this.machines = new ManualMachines(folder);
+    }
+
+    @BeforeEach
+    void startCluster() throws IOException {
+        assumeTrue(EtcdProcess.programNamed("etcdctl").isPresent(), "etcdctl is not installed");
+        List<String> commands = SETUP.commands();
+        runForAll(commands.subList(0, 3));
+        for (int machine : ALL) {
+            machines.configure(machine, yamlOf(machine));
+        }
+        start(ALL);
+        runOnce(commands.subList(3, commands.size()));
+        machines.run(1, "jangada put greeting hello");
+        awaitMembers(list -> !list.matches("(?s).* -\\R.*"));
+    }
+
+    @AfterEach
+    void stopCluster() {
+        machines.close();
+    }
+
+    @Test
+    void membersAreAddedRemovedReplacedAndMoved() throws IOException {
+        join(4, runOnce(members("Add a member")), 4);
+        runOnce(members("Remove a member"));
+        erase(4);
+
+        erase(3);
+        join(3, runOnce(members("After a lost disk")), 3);
+
+        machines.stop(3);
+        String id = memberList()
+                .lines()
+                .filter(line -> line.contains(" n3 "))
+                .findFirst()
+                .orElseThrow()
+                .strip()
+                .split(" ", -1)[0];
+        runOnce(members("Move a member to another address").stream()
+                .map(command -> command.replace(" ID ", " " + id + " "))
+                .toList());
+        machines.configure(3, yamlOf(3).replace("10.0.0.3", "10.0.0.5"));
+        start(3);
+
+        join(4, runOnce(members("Replace a member")), 3);
+        assertThat(memberList()).doesNotContain(" n3 ");
+        assertGreeting();
+    }
+
+    @Test
+    void newAddressesAndALostPasswordKeepTheData() throws IOException {
+        machines.stop(ALL);
+        for (int machine : ALL) {
+            machines.configure(machine, yamlOf(machine).replace("10.0.0.", "10.0.1."));
+        }
+        List<String> commands = members("All addresses change");
+        runForAll(commands.subList(0, 2));
+        machines.awaitServing();
+        for (int machine : ALL) {
+            String url = machines.real(1, "https://10.0.1." + machine + ":2380");
+            Waiting.until(url, LIMIT, () -> machines.tryTo(1, commands.get(2)).output().contains(url), () -> "");
+            machines.rename("10.0.0." + machine, "10.0.1." + machine);
+        }
+        machines.stop(ALL);
+        start(ALL);
+        runOnce(SETUP.commands().stream().filter(line -> line.startsWith("export")).toList());
+        assertGreeting();
+
+        Map<String, String> usual = Map.copyOf(machines.environment);
+        machines.environment.clear();
+        machines.password = "changed";
+        machines.stop(1);
+        runOnce(ManualSection.of("authentication", "Lost root password").commands());
+        machines.stop(1);
+        start(1);
+        machines.environment.putAll(usual);
+        assertThat(machines.tryTo(1, "jangada get greeting").output()).contains("authentication failed");
+        machines.environment.put("JANGADA_PASSWORD", "changed");
+        assertGreeting();
+    }
+
+    @Test
+    void backupsAndARecoveryWorkWithoutAMajority() throws IOException {
+        runOnce(ManualSection.of("backups", "Save").commands());
+        runOnce(ManualSection.of("backups", "Verify").commands());
+        erase(2, 3);
+        String status = "jangada status --endpoints 10.0.0.1:2379";
+        String user = requireNonNull(machines.environment.remove("JANGADA_USER"));
+        Waiting.until("no leader", LIMIT, () -> machines.tryTo(1, status).output().contains("no leader"), () -> "");
+        machines.environment.put("JANGADA_USER", user);
+        assertThat(machines.tryTo(1, status).output()).contains(" n1 ");
+        runOnce(ManualSection.of("backups", "Without a majority").commands());
+
+        machines.stop(1);
+        runOnce(members("Lost majority"));
+        start(1);
+        join(4, runOnce(members("Add a member")), 2);
+        assertGreeting();
+
+        erase(1, 4);
+        runForAll(ManualSection.of("backups", "Restore").commands());
+        start(ALL);
+        assertGreeting();
+    }
+
+    @Test
+    void expiredCertificatesAndTheAuthorityAreReplaced() throws IOException {
+        machines.stop(ALL);
+        Path certs = folder.resolve("certs");
+        KeyedCertificate authority = TlsCredentials.read(
+                        new TlsFiles(certs.resolve("ca.crt"), certs.resolve("ca.key"), null, null))
+                .own();
+        for (String name : List.of("n1", "n2", "n3", "admin")) {
+            KeyedCertificate expired = authority.issue(
+                    CertificateProfile.tls(name, List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), LIMIT)
+                            .withValidity(Instant.EPOCH, Instant.now().minus(LIMIT)));
+            Files.writeString(certs.resolve(name + ".crt"), expired.certificatePem());
+            Files.writeString(certs.resolve(name + ".key"), expired.keyPem());
+        }
+        assertThatThrownBy(() -> machines.run(1, START)).hasMessageContaining("expired");
+        runForAll(ManualSection.of("tls", "Expired certificates").commands());
+        start(ALL);
+        assertGreeting();
+
+        runForAll(ManualSection.of("tls", "Changing certificates").commands());
+        for (String step : List.of("both.crt certs/ca.crt", "new/n?.* new/admin.* certs", "new/ca.crt certs")) {
+            machines.run(1, "cp " + step);
+            for (int machine : ALL) {
+                machines.stop(machine);
+                start(machine);
+            }
+            assertGreeting();
+        }
+    }
+
+    private static List<String> members(String heading) {
+        return ManualSection.of("members", heading).commands();
+    }
+
+    /** Returns the text for n1 as it is for another member. The list of all members stays. */
+    private static String forMachine(int machine, String text) {
+        return text.replaceAll("\\bn1\\b(?!=)", "n" + machine)
+                .replaceAll("(?<!n1=https://)(10\\.0\\.\\d)\\.1\\b", "$1." + machine);
+    }
+
+    private static String yamlOf(int machine) {
+        return forMachine(machine, SETUP.yaml());
+    }
+
+    /** Runs the commands, and returns the output of the last one. */
+    private String runOnce(List<String> commands) throws IOException {
+        String output = "";
+        for (String command : commands) {
+            output = machines.run(1, command);
+        }
+        return output;
+    }
+
+    /** Runs the commands, and repeats those that name n1 for the other members. */
+    private void runForAll(List<String> commands) throws IOException {
+        for (String command : commands) {
+            for (int machine : command.contains(" n1") ? ALL : new int[] {1}) {
+                machines.run(machine, forMachine(machine, command));
+            }
+        }
+    }
+
+    private void start(int... numbers) throws IOException {
+        for (int machine : numbers) {
+            machines.run(machine, forMachine(machine, START));
+        }
+        machines.awaitServing();
+    }
+
+    private void erase(int... numbers) {
+        for (int machine : numbers) {
+            machines.stop(machine);
+            TreeRemoval.remove(machines.dataOf(machine));
+        }
+    }
+
+    /** Runs the start command that a change has printed, and waits for this number of members, all voters. */
+    private void join(int machine, String output, int voters) throws IOException {
+        String printed = ManualSection.joinLines(output)
+                .lines()
+                .filter(line -> line.contains("jangada server"))
+                .findFirst()
+                .orElseThrow();
+        // On one machine, the printed port for clients can be in use.
+        String command = printed.replaceAll("(--listen-client-urls https://)\\S+", "$110.0.0." + machine + ":2379");
+        machines.run(machine, command + " --data-dir /var/lib/jangada");
+        machines.awaitServing();
+        awaitMembers(list -> !list.contains("learner")
+                && list.lines().filter(line -> line.contains("https://")).count() == voters);
+    }
+
+    private String memberList() {
+        return machines.tryTo(1, "jangada member list").output();
+    }
+
+    private void awaitMembers(Predicate<String> expected) {
+        Waiting.until("the members have changed", LIMIT, () -> expected.test(memberList()), this::memberList);
+    }
+
+    private void assertGreeting() throws IOException {
+        assertThat(machines.run(1, "jangada get greeting")).contains("hello");
+    }
+}
