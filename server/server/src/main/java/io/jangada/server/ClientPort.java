@@ -42,6 +42,9 @@ public final class ClientPort implements AutoCloseable {
     /** The time that calls in progress get when the server stops. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
+    /** The time for calls that clients have sent before they learned of the stop. */
+    private static final Duration DRAIN = Duration.ofMillis(250);
+
     private final HttpServer server;
     private final EventLoopGroup eventLoops;
     private final @Nullable Calls calls;
@@ -186,7 +189,11 @@ public final class ClientPort implements AutoCloseable {
 
     /** Like {@link #close()}, with this time for the calls in progress. */
     public void close(Duration grace) {
-        server.stopListening();
+        try {
+            server.drain(grace.isZero() ? grace : DRAIN);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         if (calls != null) {
             calls.services().stop(ServerError.STOPPED.status());
             calls.streams().endAll();

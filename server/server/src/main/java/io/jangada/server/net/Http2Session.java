@@ -349,6 +349,23 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
         }
     }
 
+    /** This GOAWAY excludes no stream, so the calls that the client has already sent still run (RFC 9113, §6.8). */
+    @Override
+    public boolean drain() {
+        channel().eventLoop().execute(() -> {
+            if (!connection().goAwaySent()) {
+                goAway(
+                        context(),
+                        Integer.MAX_VALUE,
+                        Http2Error.NO_ERROR.code(),
+                        Unpooled.EMPTY_BUFFER,
+                        context().newPromise());
+                flush(context());
+            }
+        });
+        return true;
+    }
+
     @Override
     public void stop() {
         channel().eventLoop().execute(() -> {

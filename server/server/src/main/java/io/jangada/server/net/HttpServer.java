@@ -177,6 +177,15 @@ public final class HttpServer implements AutoCloseable {
         listening.forEach(channel -> channel.close().awaitUninterruptibly());
     }
 
+    /**
+     * Stops listening, and asks the clients of HTTP/2 to send their next calls to other servers. Waits until they have
+     * closed their connections, but not longer than this time.
+     */
+    public void drain(Duration limit) throws InterruptedException {
+        stopListening();
+        sessions.drain(limit.toNanos());
+    }
+
     /** Waits until all responses have ended, but not longer than this time. */
     public void awaitResponses(Duration limit) throws InterruptedException {
         sessions.awaitExchanges(limit.toNanos());

@@ -1,5 +1,7 @@
 package io.jangada.server.net;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +36,12 @@ final class HttpSessions {
         }
     }
 
+    /** Drains all connections, and waits until their clients have closed them or the time has passed. */
+    void drain(long nanos) throws InterruptedException {
+        List<HttpSession> asked = open.stream().filter(HttpSession::drain).toList();
+        awaitClosed(asked, nanos);
+    }
+
     /** Waits until all responses have ended, or the time has passed. */
     synchronized void awaitExchanges(long nanos) throws InterruptedException {
         long deadline = System.nanoTime() + nanos;
@@ -46,11 +54,13 @@ final class HttpSessions {
     void stop(long nanos) throws InterruptedException {
         stopped = true;
         open.forEach(HttpSession::stop);
+        awaitClosed(open, nanos);
+    }
+
+    private synchronized void awaitClosed(Collection<HttpSession> sessions, long nanos) throws InterruptedException {
         long deadline = System.nanoTime() + nanos;
-        synchronized (this) {
-            for (long left = nanos; !open.isEmpty() && left > 0; left = deadline - System.nanoTime()) {
-                wait(1 + left / 1_000_000);
-            }
+        for (long left = nanos; sessions.stream().anyMatch(open::contains) && left > 0; left = deadline - System.nanoTime()) {
+            wait(1 + left / 1_000_000);
         }
     }
 }

@@ -17,7 +17,6 @@ import com.linecorp.armeria.common.HttpRequestWriter;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.SessionProtocol;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.core.model.NodeId;
@@ -91,7 +90,7 @@ class EveryCallTest {
                         kv.range(SERIALIZABLE);
                     }
                 })
-                .isInstanceOfSatisfying(StatusRuntimeException.class, EveryCallTest::assertStopped);
+                .hasMessageStartingWith("UNAVAILABLE");
         port.node().lead(TestPort.SELF, 5);
         assertThat(waiting.get().getHeader().getRevision()).isEqualTo(2);
         stop.join();
@@ -109,8 +108,7 @@ class EveryCallTest {
     }
 
     private static void assertStopped(StatusRuntimeException failure) {
-        assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(failure.getStatus().getDescription()).isEqualTo("etcdserver: server stopped");
+        assertThat(failure).hasMessage("UNAVAILABLE: etcdserver: server stopped");
     }
 
     /** HTTP servers commonly close a connection, with all its calls, after some hundred resets per minute. */

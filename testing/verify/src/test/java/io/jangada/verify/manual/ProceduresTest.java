@@ -2,7 +2,6 @@ package io.jangada.verify.manual;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.transport.tls.TlsCredentials;
@@ -163,9 +162,11 @@ final class ProceduresTest {
             Files.writeString(certs.resolve(name + ".crt"), expired.certificatePem());
             Files.writeString(certs.resolve(name + ".key"), expired.keyPem());
         }
-        assertThatThrownBy(() -> machines.run(1, START)).hasMessageContaining("expired");
+        runForAll(List.of(START));
+        assertThat(machines.tryTo(1, "jangada get greeting").output()).contains("expired");
         runForAll(ManualSection.of("tls", "Expired certificates").commands());
-        start(ALL);
+        machines.awaitServing();
+        Waiting.until("all ports have the new files", LIMIT, () -> machines.tryTo(1, "jangada status").exitCode() == 0, () -> "");
         assertGreeting();
 
         runForAll(ManualSection.of("tls", "Changing certificates").commands());
