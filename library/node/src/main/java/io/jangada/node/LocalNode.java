@@ -422,9 +422,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
     }
 
     /**
-     * Stops the threads and fails all open requests, without a leadership transfer.
-     * The ports stay open: their owner closes them afterwards, unless
-     * {@link #usesPorts} returns true.
+     * Stops the threads and fails all open requests, without a leadership transfer. The ports stay open: their owner
+     * closes them afterwards, unless {@link #usesPorts} returns true.
      *
      * <p>Returns after ten seconds at the latest, even if a callback, a query, the state machine or a disk still
      * blocks. The log then names it.

@@ -76,7 +76,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ServerConfig config = ConfigReader.readForRestore(configuration, SettingFlags.of(spec.commandLine()), System.getenv());
+        ServerConfig config =
+                ConfigReader.readForRestore(configuration, SettingFlags.of(spec.commandLine()), System.getenv());
         RevisionBump bump = bumpOptions.bump();
         ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
         Restoration.Restored restored = Restoration.run(new BackupFile(file, progress), config, bump);

@@ -193,8 +193,8 @@ public final class JangadaServer implements AutoCloseable {
                 clientUrls,
                 ClusterFeatures.OWN_LEVEL,
                 KeyValueStore.maxIndexBytes());
-        MemberAnnouncement description =
-                new MemberAnnouncement(clusterView, backend.membership(), port.timer(), described, new MovedMembers(config));
+        MemberAnnouncement description = new MemberAnnouncement(
+                clusterView, backend.membership(), port.timer(), described, new MovedMembers(config));
         AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
         DivergenceCheck divergence =
                 new DivergenceCheck(backend, port.timer(), backend.readPool().wholeStore());

@@ -50,7 +50,8 @@ public final class LeaderExit {
     /** Starts the exit, unless it has started before. The future never fails. */
     public CompletableFuture<Void> begin() {
         if (!requested.getAndSet(true)) {
-            untilNanos = clock.nanoTime() + Math.min(MAX_NANOS, node.settings().timing().electionTimeoutMaxNanos());
+            untilNanos = clock.nanoTime()
+                    + Math.min(MAX_NANOS, node.settings().timing().electionTimeoutMaxNanos());
             NodeStatus status = node.status();
             if (status.health() == NodeStatus.Health.RUNNING && status.raft().leads() && canElect(status.raft())) {
                 active = true;

@@ -100,12 +100,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                     connection,
                     call::whenCancelled,
                     change -> commands.propose(change, Caller.SERVER, call.eventLoop()));
-            call.replyAfter(
-                    withCurrentUsers(login, call),
-                    token -> AuthenticateResponse.newBuilder()
-                            .setHeader(header())
-                            .setToken(token)
-                            .build());
+            call.replyAfter(withCurrentUsers(login, call), token -> AuthenticateResponse.newBuilder()
+                    .setHeader(header())
+                    .setToken(token)
+                    .build());
         });
     }
 

@@ -34,7 +34,11 @@ public final class MemberAnnouncement {
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
     public MemberAnnouncement(
-            ClusterView clusterView, MembershipRequests gateway, ScheduledExecutorService timer, MemberAddress wanted, MovedMembers moved) {
+            ClusterView clusterView,
+            MembershipRequests gateway,
+            ScheduledExecutorService timer,
+            MemberAddress wanted,
+            MovedMembers moved) {
         this.clusterView = clusterView;
         this.gateway = gateway;
         this.timer = timer;

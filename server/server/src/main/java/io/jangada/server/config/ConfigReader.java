@@ -44,8 +44,8 @@ public final class ConfigReader {
     }
 
     /**
-     * Reads the configuration of a data folder that is restored from a backup. It needs no certificates. The members
-     * in the flags form a new cluster, even if the file is that of a member that has joined later.
+     * Reads the configuration of a data folder that is restored from a backup. It needs no certificates. The members in
+     * the flags form a new cluster, even if the file is that of a member that has joined later.
      */
     public static ServerConfig readForRestore(@Nullable Path file, Settings flags, Map<String, String> environment) {
         Settings merged = merge(file, flags, environment);
@@ -101,9 +101,8 @@ public final class ConfigReader {
                 advertised,
                 listenPeers,
                 advertisedPeer,
-                atFirstStart(dataDir, this::joins, () -> false),
+                new ServerConfig.StartMode(atFirstStart(dataDir, this::joins, () -> false), moved),
                 initial.members(),
-                moved,
                 given(Setting.JOIN) ? urls(Setting.JOIN, HttpUrl::parseInput) : List.of(),
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 timing(),

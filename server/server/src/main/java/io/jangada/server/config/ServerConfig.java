@@ -11,9 +11,7 @@ import java.util.List;
  * @param advertiseClientUrls the client addresses in member lists
  * @param listenPeerUrls the addresses at which it listens for other members
  * @param advertisePeerUrl the address at which other members connect
- * @param joins whether this member joins a running cluster if its data folder is empty
  * @param members the first members of the cluster, including this one; or the members that a new one asks
- * @param membersMoved whether the URLs in {@code members} replace those in the membership
  * @param join client URLs of running members, which provide the membership
  * @param history the history that automatic compaction keeps
  */
@@ -24,9 +22,8 @@ public record ServerConfig(
         List<HttpUrl> advertiseClientUrls,
         List<HttpUrl> listenPeerUrls,
         HttpUrl advertisePeerUrl,
-        boolean joins,
+        StartMode mode,
         List<InitialMember> members,
-        boolean membersMoved,
         List<HttpUrl> join,
         String clusterToken,
         Timing timing,
@@ -36,6 +33,19 @@ public record ServerConfig(
         HistoryLimit history) {
     /** The file in the data folder that the first start creates. */
     public static final String IDENTITY_FILE = "MEMBER";
+
+    /** The settings that say what the list of {@code members} means. */
+    public record StartMode(boolean joins, boolean membersMoved) {}
+
+    /** Returns whether this member joins a running cluster if its data folder is empty. */
+    public boolean joins() {
+        return mode.joins();
+    }
+
+    /** Returns whether the URLs in {@code members} replace those in the membership. */
+    public boolean membersMoved() {
+        return mode.membersMoved();
+    }
 
     /** Returns the addresses of {@code listen-client-urls}. */
     public List<HttpUrl> listenClientUrls() {

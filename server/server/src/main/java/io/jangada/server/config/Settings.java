@@ -30,8 +30,4 @@ public final class Settings {
     public Optional<Given> get(Setting setting) {
         return Optional.ofNullable(given.get(setting));
     }
-
-    void remove(Setting setting) {
-        given.remove(setting);
-    }
 }

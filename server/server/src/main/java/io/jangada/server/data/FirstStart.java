@@ -63,7 +63,10 @@ final class FirstStart {
     /** After the first start, the members are in the log, so changing this option has no effect. */
     private static void warnOfOtherMembers(ServerConfig config, Identity known) {
         Membership first = known.initial();
-        if (config.joins() || config.membersMoved() || first.isNone() || config.members().size() == 1) {
+        if (config.joins()
+                || config.membersMoved()
+                || first.isNone()
+                || config.members().size() == 1) {
             return;
         }
         Membership named = Identity.ofFounder(config).initial();

@@ -59,7 +59,9 @@ final class HttpSessions {
 
     private synchronized void awaitClosed(Collection<HttpSession> sessions, long nanos) throws InterruptedException {
         long deadline = System.nanoTime() + nanos;
-        for (long left = nanos; sessions.stream().anyMatch(open::contains) && left > 0; left = deadline - System.nanoTime()) {
+        for (long left = nanos;
+                sessions.stream().anyMatch(open::contains) && left > 0;
+                left = deadline - System.nanoTime()) {
             wait(1 + left / 1_000_000);
         }
     }

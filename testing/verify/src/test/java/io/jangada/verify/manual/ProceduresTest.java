@@ -103,12 +103,18 @@ final class ProceduresTest {
         machines.awaitServing();
         for (int machine : ALL) {
             String url = machines.real(1, "https://10.0.1." + machine + ":2380");
-            Waiting.until(url, LIMIT, () -> machines.tryTo(1, commands.get(2)).output().contains(url), () -> "");
+            Waiting.until(
+                    url,
+                    LIMIT,
+                    () -> machines.tryTo(1, commands.get(2)).output().contains(url),
+                    () -> "");
             machines.rename("10.0.0." + machine, "10.0.1." + machine);
         }
         machines.stop(ALL);
         start(ALL);
-        runOnce(SETUP.commands().stream().filter(line -> line.startsWith("export")).toList());
+        runOnce(SETUP.commands().stream()
+                .filter(line -> line.startsWith("export"))
+                .toList());
         assertGreeting();
 
         Map<String, String> usual = Map.copyOf(machines.environment);
@@ -131,7 +137,8 @@ final class ProceduresTest {
         erase(2, 3);
         String status = "jangada status --endpoints 10.0.0.1:2379";
         String user = requireNonNull(machines.environment.remove("JANGADA_USER"));
-        Waiting.until("no leader", LIMIT, () -> machines.tryTo(1, status).output().contains("no leader"), () -> "");
+        Waiting.until(
+                "no leader", LIMIT, () -> machines.tryTo(1, status).output().contains("no leader"), () -> "");
         machines.environment.put("JANGADA_USER", user);
         assertThat(machines.tryTo(1, status).output()).contains(" n1 ");
         runOnce(ManualSection.of("backups", "Without a majority").commands());
@@ -166,7 +173,11 @@ final class ProceduresTest {
         assertThat(machines.tryTo(1, "jangada get greeting").output()).contains("expired");
         runForAll(ManualSection.of("tls", "Expired certificates").commands());
         machines.awaitServing();
-        Waiting.until("all ports have the new files", LIMIT, () -> machines.tryTo(1, "jangada status").exitCode() == 0, () -> "");
+        Waiting.until(
+                "all ports have the new files",
+                LIMIT,
+                () -> machines.tryTo(1, "jangada status").exitCode() == 0,
+                () -> "");
         assertGreeting();
 
         runForAll(ManualSection.of("tls", "Changing certificates").commands());
