@@ -69,7 +69,13 @@ class TermGateTest {
         expectNothing(core.receive(new HeartbeatResponse(A, ME, 4, 1, 0)));
         expectNothing(core.receive(new VoteResponse(A, ME, 4, true)));
         expectNothing(core.receive(new ReadIndexResponse(A, ME, 4, 1, true, 9)));
-        expectNothing(core.receive(new ForwardResponse(A, ME, 4, 1, ForwardOutcome.APPENDED, 9, 4)));
+    }
+
+    @Test
+    void theAnswerToAForwardedCommandCountsInALaterTerm() {
+        Effects effects = Core.settledLeader().receive(new ForwardResponse(A, ME, 4, 1, ForwardOutcome.APPENDED, 9, 4));
+        assertThat(effects.appended()).containsExactly(new Effects.Appended(1, 9, 4));
+        assertThat(effects.messages()).isEmpty();
     }
 
     @Test
