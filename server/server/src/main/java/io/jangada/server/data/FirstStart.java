@@ -1,7 +1,7 @@
 package io.jangada.server.data;
 
+import java.util.Set;
 import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.config.HttpUrl;
@@ -79,12 +79,15 @@ final class FirstStart {
         }
     }
 
-    /** Returns the addresses of all members. They stay the same when a cluster moves from http to https. */
-    private static Map<NodeId, List<String>> addresses(Membership membership) {
+    /**
+     * Returns the names and addresses of all members. They stay the same when a cluster moves from http to https, and
+     * when a restore gives its members other ids.
+     */
+    private static Set<String> addresses(Membership membership) {
         return membership.members().stream()
-                .collect(Collectors.toMap(node -> node, node -> Member.of(node, membership).peerUrls().stream()
-                        .map(HttpUrl::authority)
-                        .toList()));
+                .map(node -> Member.of(node, membership))
+                .flatMap(member -> member.peerUrls().stream().map(url -> member.name() + "=" + url.authority()))
+                .collect(Collectors.toSet());
     }
 
     private static String describe(Membership membership) {
