@@ -1,18 +1,15 @@
 package io.jangada.server.data;
 
-import java.util.Set;
 import io.jangada.core.model.Membership;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.Member;
-import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
