@@ -90,7 +90,7 @@ public final class ClientPort implements AutoCloseable {
         ServerActivity activity =
                 ServerActivity.begin(backend, services.limits().counts(), usage, expiries(tls, peerTls));
         WebConsole console = consoles.apply(activity);
-        ClientRoutes routes = new ClientRoutes(backend, services, activity, console);
+        ClientRoutes routes = new ClientRoutes(backend, services, activity, console, urls.jsonApi());
         ClientPort port = listen(urls, tls, routes, backend.budget(), new Calls(services, streams, activity, console));
         usage.begin(port.timer());
         if (console != null) {

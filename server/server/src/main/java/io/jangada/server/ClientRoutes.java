@@ -20,17 +20,24 @@ final class ClientRoutes implements Routes {
     private final GrpcServices grpc;
     private final ServerActivity activity;
     private final @Nullable WebConsole console;
+    private final boolean jsonApi;
 
     /** Created for the first request, because many servers in tests get only gRPC calls. */
     private @Nullable HttpRoutes http;
 
     private record HttpRoutes(CrossOriginAccess origins, JsonGateway json, PlainEndpoints plain) {}
 
-    ClientRoutes(Backend backend, GrpcServices grpc, ServerActivity activity, @Nullable WebConsole console) {
+    ClientRoutes(
+            Backend backend,
+            GrpcServices grpc,
+            ServerActivity activity,
+            @Nullable WebConsole console,
+            boolean jsonApi) {
         this.backend = backend;
         this.grpc = grpc;
         this.activity = activity;
         this.console = console;
+        this.jsonApi = jsonApi;
     }
 
     @Override
@@ -67,14 +74,17 @@ final class ClientRoutes implements Routes {
         if (routes.origins().handle(exchange)) {
             return Exchange.Listener.NONE;
         }
-        Exchange.@Nullable Listener request = routes.json().begin(exchange);
+        Exchange.@Nullable Listener request = jsonApi ? routes.json().begin(exchange) : null;
         if (request == null) {
             request = routes.plain().begin(exchange);
         }
         if (request == null) {
             // As in etcd, OPTIONS succeeds at each path: load balancers send it as their check.
             boolean check = exchange.method().equals("OPTIONS");
-            exchange.respond(check ? Response.text(200, "") : Response.text(404, "Not Found\n"));
+            String hint = !jsonApi && exchange.path().startsWith("/v3")
+                    ? ": the JSON API is off. Use gRPC, or set --enable-grpc-gateway=true"
+                    : "";
+            exchange.respond(check ? Response.text(200, "") : Response.text(404, "Not Found" + hint + "\n"));
             request = Exchange.Listener.NONE;
         }
         return request;

@@ -69,6 +69,31 @@ class ListenersTest {
     }
 
     @Test
+    void theJsonApiCanBeTurnedOffWithOrWithoutTheConsole() throws IOException {
+        int port = FreePorts.take(1).get(0);
+        Map<Setting, String> settings =
+                Map.of(Setting.LISTEN_CLIENT_URLS, url(port), Setting.ENABLE_GRPC_GATEWAY, "false");
+        try (TestServers servers = new TestServers(folder, 1, settings)) {
+            servers.start(0);
+            assertThat(members(port)).hasSize(1);
+            for (String prefix : List.of("/v3", "/v3beta", "/v3alpha")) {
+                assertThat(request(tcp(port), "POST " + prefix + "/cluster/member/list"))
+                        .startsWith("HTTP/1.1 404 ")
+                        .contains("--enable-grpc-gateway");
+            }
+            for (String path : List.of("/metrics", "/health", "/version")) {
+                assertThat(request(tcp(port), "GET " + path)).startsWith("HTTP/1.1 200 ");
+            }
+            assertThat(request(tcp(port), "GET /console/")).startsWith("HTTP/1.1 404 ");
+
+            servers.stop(0);
+            servers.start(0, Map.of(Setting.CONSOLE, "true"));
+            assertThat(request(tcp(port), "GET /console/")).startsWith("HTTP/1.1 200 ");
+            assertThat(request(tcp(port), "POST /v3/cluster/member/list")).startsWith("HTTP/1.1 404 ");
+        }
+    }
+
+    @Test
     void aUnixSocketReplacesOnlyAnUnusedOne() throws IOException {
         Path socket = folder.resolve("s:0");
         UnixDomainSocketAddress address = UnixDomainSocketAddress.of(socket);

@@ -66,7 +66,6 @@ final class EtcdFlags {
             ignored(
                     "the server can listen again at once after a restart, and never shares a port",
                     "socket-reuse-address? socket-reuse-port?"),
-            ignored("the JSON API is always on, with the same TLS settings and users as gRPC", "enable-grpc-gateway?"),
             ignored("the server needs no client certificate for its own JSON API", "client-cert-file client-key-file"),
             ignored(
                     "a member's certificate must match its peer URL, not the source address of a connection",

@@ -12,15 +12,16 @@ import java.util.Map;
  * @param httpUrls the addresses for HTTP without gRPC
  * @param metricsUrls the addresses for only metrics and health checks
  * @param maxStreams the number of calls that one HTTP/2 connection can have at the same time
+ * @param jsonApi whether the addresses for HTTP serve the JSON API
  */
 public record ClientListeners(
-        List<HttpUrl> clientUrls, List<HttpUrl> httpUrls, List<HttpUrl> metricsUrls, int maxStreams) {
+        List<HttpUrl> clientUrls, List<HttpUrl> httpUrls, List<HttpUrl> metricsUrls, int maxStreams, boolean jsonApi) {
     /** The default and the highest value of {@link #maxStreams}. */
     public static final int MAX_STREAMS = 20_000;
 
     /** Returns listeners that serve all requests at these addresses. */
     public static ClientListeners of(List<HttpUrl> clientUrls) {
-        return new ClientListeners(clientUrls, List.of(), List.of(), MAX_STREAMS);
+        return new ClientListeners(clientUrls, List.of(), List.of(), MAX_STREAMS, true);
     }
 
     /** Returns the addresses by their settings, starting with the client URLs. */
@@ -45,6 +46,6 @@ public record ClientListeners(
                 .findFirst()
                 .filter(url -> url.port() == 0)
                 .ifPresent(url -> urls.set(urls.indexOf(url), new HttpUrl(url.secure(), url.host(), port)));
-        return new ClientListeners(List.copyOf(urls), httpUrls, metricsUrls, maxStreams);
+        return new ClientListeners(List.copyOf(urls), httpUrls, metricsUrls, maxStreams, jsonApi);
     }
 }

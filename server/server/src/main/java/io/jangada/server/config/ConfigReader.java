@@ -76,7 +76,8 @@ public final class ConfigReader {
         if (!MemberName.isValid(name)) {
             throw invalid(Setting.NAME, "use " + MemberName.RULE);
         }
-        ClientListeners listeners = listeners();
+        TlsReader tls = new TlsReader(new Values());
+        ClientListeners listeners = listeners(tls);
         List<HttpUrl> advertised = LocalAddress.reachable(
                 given(Setting.ADVERTISE_CLIENT_URLS)
                         ? urls(Setting.ADVERTISE_CLIENT_URLS, HttpUrl::parseClientInput)
@@ -85,7 +86,6 @@ public final class ConfigReader {
         requireDistinct(listeners, listenPeers);
         Path dataDir = parse(
                 Setting.DATA_DIR, given(Setting.DATA_DIR) ? text(Setting.DATA_DIR) : name + ".jangada", this::path);
-        TlsReader tls = new TlsReader(new Values());
         boolean moved = tls.isTrue(Setting.MEMBERS_MOVED);
         if (moved && !given(Setting.INITIAL_CLUSTER)) {
             throw invalid(Setting.MEMBERS_MOVED, "the new peer URLs are missing. Set them with --initial-cluster");
@@ -150,14 +150,15 @@ public final class ConfigReader {
         return folder;
     }
 
-    private ClientListeners listeners() {
+    private ClientListeners listeners(TlsReader switches) {
         // In etcd, 0 means no limit.
         long streams = number(Setting.MAX_CONCURRENT_STREAMS, 0, 0xFFFF_FFFFL);
         return new ClientListeners(
                 urls(Setting.LISTEN_CLIENT_URLS, HttpUrl::parseClientInput),
                 optionalUrls(Setting.LISTEN_CLIENT_HTTP_URLS),
                 optionalUrls(Setting.LISTEN_METRICS_URLS),
-                streams == 0 ? ClientListeners.MAX_STREAMS : (int) Math.min(streams, ClientListeners.MAX_STREAMS));
+                streams == 0 ? ClientListeners.MAX_STREAMS : (int) Math.min(streams, ClientListeners.MAX_STREAMS),
+                !given(Setting.ENABLE_GRPC_GATEWAY) || switches.isTrue(Setting.ENABLE_GRPC_GATEWAY));
     }
 
     private List<HttpUrl> optionalUrls(Setting setting) {
@@ -199,7 +200,8 @@ public final class ConfigReader {
 
     private ConsoleSettings console(TlsReader switches, ClientListeners listeners, List<HttpUrl> advertised) {
         return new ConsoleSettings(
-                !given(Setting.CONSOLE) || switches.isTrue(Setting.CONSOLE),
+                // The console also reads and writes keys with JSON.
+                given(Setting.CONSOLE) ? switches.isTrue(Setting.CONSOLE) : listeners.jsonApi(),
                 switches.isTrue(Setting.CONSOLE_WITHOUT_AUTH),
                 parse(
                         Setting.CONSOLE_HOSTS,

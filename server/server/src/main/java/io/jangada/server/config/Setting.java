@@ -70,6 +70,11 @@ public enum Setting {
             "ORIGINS",
             "none",
             "Web pages that may send requests: origins such as https://example.org, separated by commas, or *."),
+    ENABLE_GRPC_GATEWAY(
+            "enable-grpc-gateway",
+            "true|false",
+            "true",
+            "Whether to serve the JSON API at /v3. If false, the console is off too, unless --console is set."),
     CONSOLE("console", "true|false", "true", "Whether to serve the console for browsers at /console."),
     CONSOLE_WITHOUT_AUTH(
             "console-without-auth",
