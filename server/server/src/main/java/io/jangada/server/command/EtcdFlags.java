@@ -77,7 +77,6 @@ final class EtcdFlags {
             ignored("it concerns the Go libraries of etcd", """
                     disable-log-sampling? enable-pprof? grpc-additional-server-options log-package-levels
                     """),
-            ignored("this server does not rotate its log", "enable-log-rotation? log-rotation-config-json"),
             ignored("this server sends no traces", """
                     enable-distributed-tracing? distributed-tracing-address distributed-tracing-instance-id
                     distributed-tracing-sampling-rate distributed-tracing-service-name

@@ -3,17 +3,28 @@ package io.jangada.server.config;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
  * The log output of a server process. The settings also accept the values of etcd.
  *
  * @param outputs {@link #STDERR}, {@link #STDOUT} and the paths of files, each once
+ * @param rotation the rotation of these files; null if they grow without a limit
  */
-public record LogSettings(Level level, boolean json, List<String> outputs) {
+public record LogSettings(
+        Level level,
+        boolean json,
+        List<String> outputs,
+        @Nullable LogRotation rotation) {
     public static final String STDERR = "stderr";
     public static final String STDOUT = "stdout";
     public static final LogSettings DEFAULT = new LogSettings(Level.INFO, false, List.of(STDERR));
+
+    /** Creates settings without rotation. */
+    public LogSettings(Level level, boolean json, List<String> outputs) {
+        this(level, json, outputs, null);
+    }
 
     /**
      * Reads the settings of the log.
@@ -24,7 +35,14 @@ public record LogSettings(Level level, boolean json, List<String> outputs) {
         return new LogSettings(
                 settings.get(Setting.LOG_LEVEL).map(LogSettings::level).orElse(DEFAULT.level),
                 settings.get(Setting.LOG_FORMAT).map(LogSettings::isJson).orElse(DEFAULT.json),
-                settings.get(Setting.LOG_OUTPUTS).map(LogSettings::outputs).orElse(DEFAULT.outputs));
+                settings.get(Setting.LOG_OUTPUTS).map(LogSettings::outputs).orElse(DEFAULT.outputs),
+                settings.get(Setting.ENABLE_LOG_ROTATION)
+                                .map(LogSettings::isRotated)
+                                .orElse(false)
+                        ? settings.get(Setting.LOG_ROTATION_CONFIG_JSON)
+                                .map(LogSettings::rotation)
+                                .orElse(LogRotation.DEFAULT)
+                        : null);
     }
 
     /**
@@ -56,6 +74,22 @@ public record LogSettings(Level level, boolean json, List<String> outputs) {
             case "text", "console" -> false;
             default -> throw invalid(Setting.LOG_FORMAT.key(), given, "it must be text or json");
         };
+    }
+
+    private static boolean isRotated(Settings.Given given) {
+        return switch (given.value().strip()) {
+            case "1", "t", "T", "true", "True", "TRUE" -> true;
+            case "0", "f", "F", "false", "False", "FALSE" -> false;
+            default -> throw invalid(Setting.ENABLE_LOG_ROTATION.key(), given, "it must be 'true' or 'false'");
+        };
+    }
+
+    private static LogRotation rotation(Settings.Given given) {
+        try {
+            return LogRotation.parse(given.value());
+        } catch (IllegalArgumentException e) {
+            throw invalid(Setting.LOG_ROTATION_CONFIG_JSON.key(), given, String.valueOf(e.getMessage()));
+        }
     }
 
     private static List<String> outputs(Settings.Given given) {

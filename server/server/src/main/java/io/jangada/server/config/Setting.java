@@ -54,6 +54,12 @@ public enum Setting {
     LOG_FORMAT("log-format", "text|json", "text", "Format of the log's lines."),
     LOG_OUTPUTS(
             "log-outputs", "TARGETS", "stderr", "Where the log goes: stderr, stdout or files, separated by commas."),
+    ENABLE_LOG_ROTATION("enable-log-rotation", "true|false", "false", "Whether to rotate the files in --log-outputs."),
+    LOG_ROTATION_CONFIG_JSON(
+            "log-rotation-config-json",
+            "JSON",
+            "{}",
+            "Limits of the rotation: maxsize (MiB, 100), maxbackups, maxage (days), compress and localtime."),
     MAX_REQUEST_BYTES("max-request-bytes", "BYTES", "1572864", "Maximum size of a request; at most 32 MiB."),
     MAX_TXN_OPS("max-txn-ops", "COUNT", "128", "Comparisons of a transaction, and operations in each of its branches."),
     MAX_PENDING_REQUESTS("max-pending-requests", "COUNT", "20000", "Requests in progress before more are rejected."),

@@ -10,12 +10,15 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.rolling.RollingFileAppender;
 import io.jangada.server.config.ConfigException;
+import io.jangada.server.config.LogRotation;
 import io.jangada.server.config.LogSettings;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Applies the log settings to a server process. Its file {@code logback.xml} has their defaults. */
@@ -38,7 +41,7 @@ public final class ProcessLog {
 
     static void configure(LoggerContext context, LogSettings settings) {
         List<OutputStreamAppender<ILoggingEvent>> appenders = settings.outputs().stream()
-                .map(output -> appender(context, output, settings.json()))
+                .map(output -> appender(context, output, settings))
                 .toList();
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
@@ -53,8 +56,9 @@ public final class ProcessLog {
         }
     }
 
-    private static OutputStreamAppender<ILoggingEvent> appender(LoggerContext context, String output, boolean json) {
-        Layout<ILoggingEvent> layout = json ? new JsonLogLine() : text();
+    private static OutputStreamAppender<ILoggingEvent> appender(
+            LoggerContext context, String output, LogSettings settings) {
+        Layout<ILoggingEvent> layout = settings.json() ? new JsonLogLine() : text();
         layout.setContext(context);
         layout.start();
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -66,7 +70,7 @@ public final class ProcessLog {
                 switch (output) {
                     case LogSettings.STDERR -> console("System.err");
                     case LogSettings.STDOUT -> console("System.out");
-                    default -> file(output);
+                    default -> file(output, settings.rotation());
                 };
         appender.setContext(context);
         appender.setName(output);
@@ -88,7 +92,7 @@ public final class ProcessLog {
         return appender;
     }
 
-    private static FileAppender<ILoggingEvent> file(String path) {
+    private static FileAppender<ILoggingEvent> file(String path, @Nullable LogRotation rotation) {
         try {
             // Logback would continue without the file and without a message.
             new FileOutputStream(path, true).close();
@@ -96,8 +100,16 @@ public final class ProcessLog {
             throw new ConfigException("Cannot write the log to " + e.getMessage()
                     + ". Create its folder, permit this user to write there, or change --log-outputs.");
         }
-        FileAppender<ILoggingEvent> appender = new FileAppender<>();
+        if (rotation == null) {
+            FileAppender<ILoggingEvent> appender = new FileAppender<>();
+            appender.setFile(path);
+            return appender;
+        }
+        LogRollover rollover = new LogRollover(path, rotation);
+        rollover.start();
+        RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
         appender.setFile(path);
+        appender.setRollingPolicy(rollover);
         return appender;
     }
 }
