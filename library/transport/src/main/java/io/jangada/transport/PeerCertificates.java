@@ -65,9 +65,11 @@ final class PeerCertificates {
         try {
             credentials.requireTrusted(chain);
             List<String> purposes = chain[0].getExtendedKeyUsage();
-            if (purposes != null && purposes.stream().noneMatch(SERVER_PURPOSES::contains)) {
+            if (!settings.hasClientCertificate()
+                    && purposes != null
+                    && purposes.stream().noneMatch(SERVER_PURPOSES::contains)) {
                 return CertificateText.describe(chain[0]) + " is only for clients, not for nodes; use one for clients"
-                        + " and servers";
+                        + " and servers, or configure a separate client certificate on all nodes";
             }
         } catch (CertificateException e) {
             return TransportContext.describe(e);

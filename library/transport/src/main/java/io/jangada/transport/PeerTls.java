@@ -3,7 +3,6 @@ package io.jangada.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.transport.tls.TlsFiles;
-import io.jangada.transport.tls.WatchedCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -34,9 +33,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable: each {@code with} method returns a new object.
  */
 public final class PeerTls {
-    /** The files, or a context, or neither for unverified peers. */
+    /** The files, or a context, or neither for unverified peers. Only files can have a client certificate. */
     private record Source(
-            @Nullable TlsFiles files, @Nullable SSLContext context) {}
+            @Nullable TlsFiles files,
+            @Nullable SSLContext context,
+            @Nullable TlsFiles client) {}
 
     /** The functions with which the names in verified certificates are checked. */
     private record NameRules(
@@ -59,7 +60,7 @@ public final class PeerTls {
 
     private static PeerTls of(@Nullable TlsFiles files, @Nullable SSLContext context) {
         return new PeerTls(
-                new Source(files, context),
+                new Source(files, context, null),
                 false,
                 new NameRules(text -> null, certificate -> null),
                 new AtomicReference<>());
@@ -111,7 +112,28 @@ public final class PeerTls {
         }
         TlsFiles all =
                 new TlsFiles(files.certificates(), files.key(), files.authorities(), requireNonNull(file, "file"));
-        return new PeerTls(new Source(all, null), plainText, nameRules, latest);
+        return new PeerTls(new Source(all, null, source.client()), plainText, nameRules, latest);
+    }
+
+    /**
+     * Uses a separate certificate for the connections that this node opens. It must have the same names as any
+     * certificate of this node, but may be valid only for clients. The files are read again when they change.
+     *
+     * <p>With this setting, and only with it, this node also accepts such certificates from other nodes. So use
+     * authorities that sign only for nodes, or {@link #withCertificateCheck}.
+     *
+     * @param certificates the certificate, followed by the intermediate certificates of its chain
+     * @param key the private key of this certificate, without a password
+     * @throws IllegalStateException if the other certificates do not come from files
+     */
+    public PeerTls withClientCertificate(Path certificates, Path key) {
+        if (source.files() == null) {
+            throw new IllegalStateException(
+                    "A client certificate needs ofFiles. With ofContext, the key manager of the context chooses it");
+        }
+        TlsFiles client =
+                new TlsFiles(requireNonNull(certificates, "certificates"), requireNonNull(key, "key"), null, null);
+        return new PeerTls(new Source(source.files(), null, client), plainText, nameRules, latest);
     }
 
     /**
@@ -145,12 +167,16 @@ public final class PeerTls {
     }
 
     /**
-     * Returns the time at which the certificate of this node, or one in its chain, expires. Empty before the node is
+     * Returns the time at which a certificate of this node, or one in its chain, expires. Empty before the node is
      * started, and if the certificate does not come from a file.
      */
     public Optional<Instant> earliestExpiry() {
         PeerCredentials credentials = latest.get();
         return credentials == null ? Optional.empty() : credentials.expiry();
+    }
+
+    boolean hasClientCertificate() {
+        return source.client() != null;
     }
 
     boolean acceptsPlainText() {
@@ -177,7 +203,7 @@ public final class PeerTls {
         SSLContext context = source.context();
         PeerCredentials opened;
         if (files != null) {
-            opened = new FileCredentials(WatchedCredentials.open("connections between nodes", files));
+            opened = FileCredentials.open(files, source.client());
         } else {
             opened = context == null ? ContextCredentials.unverified() : new ContextCredentials(context, true);
         }

@@ -131,6 +131,10 @@ record NodeFactory(
         if (revocations != null) {
             tls = tls.withRevocations(revocations);
         }
+        TlsFiles client = settings.client();
+        if (client != null) {
+            tls = tls.withClientCertificate(client.certificates(), client.key());
+        }
         return tls.withPlainText(settings.plainText())
                 .withCertificateCheck(new NameCheck(security.allowedPeers())::problemOf)
                 .withMemberNames(text ->

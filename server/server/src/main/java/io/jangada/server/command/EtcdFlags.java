@@ -100,10 +100,6 @@ final class EtcdFlags {
                     test.coverprofile? test.outputdir? v? vv?
                     """),
             new Rule(
-                    "members use the same certificate as client and server. Remove it and use --peer-cert-file",
-                    "",
-                    "peer-client-cert-file peer-client-key-file"),
-            new Rule(
                     "this server does not have the v2 API of etcd. Remove it and use clients for the v3 API",
                     "false",
                     "enable-v2? enable-v2v3"),

@@ -8,5 +8,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param files the certificates; null to encrypt without authentication
  * @param plainText whether connections to members without TLS are possible too
+ * @param client the certificate and key for outgoing connections; null if these use {@code files}
  */
-public record PeerTlsSettings(@Nullable TlsFiles files, boolean plainText) {}
+public record PeerTlsSettings(
+        @Nullable TlsFiles files,
+        boolean plainText,
+        @Nullable TlsFiles client) {
+    /** Creates settings with one certificate for both directions. */
+    public PeerTlsSettings(@Nullable TlsFiles files, boolean plainText) {
+        this(files, plainText, null);
+    }
+}

@@ -129,6 +129,16 @@ public enum Setting {
             "none",
             "Certificate of this member for https:// in --listen-peer-urls, with its chain (PEM)."),
     PEER_KEY_FILE("peer-key-file", "FILE", "none", "Private key of --peer-cert-file, without a password (PEM)."),
+    PEER_CLIENT_CERT_FILE(
+            "peer-client-cert-file",
+            "FILE",
+            "as --peer-cert-file",
+            "Certificate with which this member connects to others, with its chain (PEM)."),
+    PEER_CLIENT_KEY_FILE(
+            "peer-client-key-file",
+            "FILE",
+            "as --peer-key-file",
+            "Private key of --peer-client-cert-file, without a password (PEM)."),
     PEER_TRUSTED_CA_FILE(
             "peer-trusted-ca-file", "FILE", "none", "Authorities that sign the certificates of the members (PEM)."),
     PEER_CLIENT_CERT_AUTH(

@@ -17,6 +17,8 @@ final class TlsReader {
     private static final List<Setting> PEER_SETTINGS = List.of(
             Setting.PEER_CERT_FILE,
             Setting.PEER_KEY_FILE,
+            Setting.PEER_CLIENT_CERT_FILE,
+            Setting.PEER_CLIENT_KEY_FILE,
             Setting.PEER_TRUSTED_CA_FILE,
             Setting.PEER_CRL_FILE,
             Setting.PEER_AUTO_TLS);
@@ -139,7 +141,8 @@ final class TlsReader {
                     "it mixes http:// and https://. Use one of them, or set --peer-allow-plain-text to accept both at"
                             + " all these addresses");
         }
-        if (files.stream().noneMatch(this::isGiven) && isTrue(Setting.PEER_AUTO_TLS)) {
+        TlsFiles client = peerClient();
+        if (client == null && files.stream().noneMatch(this::isGiven) && isTrue(Setting.PEER_AUTO_TLS)) {
             return new PeerTlsSettings(null, plainText);
         }
         for (Setting file : files) {
@@ -156,7 +159,30 @@ final class TlsReader {
                         Objects.requireNonNull(file(Setting.PEER_KEY_FILE)),
                         file(Setting.PEER_TRUSTED_CA_FILE),
                         file(Setting.PEER_CRL_FILE)),
-                plainText);
+                plainText,
+                client);
+    }
+
+    private @Nullable TlsFiles peerClient() {
+        Path certificates = file(Setting.PEER_CLIENT_CERT_FILE);
+        Path key = file(Setting.PEER_CLIENT_KEY_FILE);
+        if (certificates == null && key == null) {
+            return null;
+        }
+        if (key == null) {
+            throw source.invalid(
+                    Setting.PEER_CLIENT_CERT_FILE, "its private key is missing. Set it with --peer-client-key-file");
+        }
+        if (certificates == null) {
+            throw source.invalid(
+                    Setting.PEER_CLIENT_KEY_FILE, "its certificate is missing. Set it with --peer-client-cert-file");
+        }
+        if (!isGiven(Setting.PEER_CERT_FILE)) {
+            throw source.invalid(
+                    Setting.PEER_CLIENT_CERT_FILE,
+                    "the certificate for incoming connections is missing. Set it with --peer-cert-file");
+        }
+        return new TlsFiles(certificates, key, null, null);
     }
 
     private boolean isGiven(Setting setting) {

@@ -56,6 +56,10 @@ class PeerTlsSettingsTest {
             listen-peer-urls=https://a:1 peer-cert-file=a      | https:// needs --peer-key-file
             listen-peer-urls=https://a:1 peer-auto-tls=maybe   | it must be 'true' or 'false'
             peer-cert-file=a                                   | needs a URL that starts with https://
+            peer-client-cert-file=a                            | needs a URL that starts with https://
+            listen-peer-urls=https://a:1 peer-client-cert-file=a | Set it with --peer-client-key-file
+            listen-peer-urls=https://a:1 peer-client-key-file=a  | Set it with --peer-client-cert-file
+            listen-peer-urls=https://a:1 peer-client-cert-file=a peer-client-key-file=a | Set it with --peer-cert-file
             peer-crl-file=a                                    | needs a URL that starts with https://
             initial-cluster=default=https://a:1                | this URL must start with https:// too
             """)
