@@ -92,7 +92,7 @@ final class Generations {
         while (true) {
             Generation now = current;
             View view = now.acquire();
-            if (view != null || now == current) {
+            if (view != null || now.equals(current)) {
                 return view;
             }
         }
@@ -120,7 +120,7 @@ final class Generations {
                     return question.apply(now.engine());
                 }
             }
-            if (now == current) {
+            if (now.equals(current)) {
                 throw new IllegalStateException(place() + " is closed");
             }
         }
