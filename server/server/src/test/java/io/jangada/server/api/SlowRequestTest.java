@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.AppenderBase;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Permission;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 class SlowRequestTest {
     private final TestPort port = new TestPort();
     private final Logger log = (Logger) LoggerFactory.getLogger(TimedCall.class);
+    private final List<TurboFilter> filters = List.copyOf(log.getLoggerContext().getTurboFilterList());
     private final CompletableFuture<String> line = new CompletableFuture<>();
 
     /** Other tests may run at the same time, so only the lines of this test's user count. */
@@ -39,6 +42,8 @@ class SlowRequestTest {
         new TestUsers(port).add(user, Permission.Type.READWRITE, "a/");
         appender.start();
         log.addAppender(appender);
+        // The slow requests of other tests count against the limit for repeated lines.
+        log.getLoggerContext().getTurboFilterList().clear();
         log.setLevel(Level.WARN);
         KVGrpc.KVBlockingStub kv =
                 port.client().setHeader("token", port.tokenOf(user)).build(KVGrpc.KVBlockingStub.class);
@@ -49,6 +54,7 @@ class SlowRequestTest {
     @AfterEach
     void close() {
         log.detachAppender(appender);
+        log.getLoggerContext().getTurboFilterList().addAllAbsent(filters);
         port.close();
     }
 

@@ -105,7 +105,7 @@ class StandardServicesTest {
                 responses.next().getFileDescriptorResponse().getFileDescriptorProto(0));
         assertThat(file.getServiceList()).anySatisfy(service -> {
             assertThat(service.getName()).isEqualTo("KV");
-            assertThat(service.getMethodCount()).isEqualTo(5);
+            assertThat(service.getMethodCount()).isEqualTo(6);
         });
         requests.onCompleted();
     }

@@ -115,6 +115,7 @@ class ServerErrorTest {
                 "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader");
         table.put(ServerError.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED context deadline exceeded");
         addErrorsOfLearners(table);
+        addErrorOfLargeCommands(table);
         table.put(ServerError.NOT_LEADER, "FAILED_PRECONDITION etcdserver: not leader");
         table.put(ServerError.BAD_TRANSFEREE, "FAILED_PRECONDITION etcdserver: bad leader transferee");
         table.put(
@@ -123,6 +124,13 @@ class ServerErrorTest {
 
         assertThat(table.keySet()).isEqualTo(EnumSet.allOf(ServerError.class));
         table.forEach((error, text) -> assertThat(text(error.status())).isEqualTo(text));
+    }
+
+    private static void addErrorOfLargeCommands(Map<ServerError, String> table) {
+        table.put(
+                ServerError.OLD_MEMBERS_WITHOUT_LARGE_COMMANDS,
+                "INVALID_ARGUMENT etcdserver: request is too large: above 2 MiB, all members must have started with"
+                        + " this version or a newer one. Start or upgrade the other members, and repeat");
     }
 
     private static void addErrorsOfLearners(Map<ServerError, String> table) {
