@@ -139,11 +139,11 @@ final class HostileClientsTest {
                         metrics.getOrDefault("jangada_limit_refusals_total{limit=\"" + limit + "\"}", 0.0) > 0);
     }
 
-    /** The request for the metrics and a few connections remain. */
+    /** A few connections remain, and the request for the metrics, which is charged 138 KiB. */
     private boolean isFree() {
         return MetricsProbe.read(endpoint).entrySet().stream()
                 .filter(metric -> metric.getKey().startsWith("jangada_client_memory_bytes"))
-                .allMatch(metric -> metric.getValue() >= 0 && metric.getValue() < 100_000);
+                .allMatch(metric -> metric.getValue() >= 0 && metric.getValue() < 150_000);
     }
 
     private String metrics(String prefix) {
