@@ -1,7 +1,6 @@
 /**
  * The Raft protocol as a pure, deterministic state machine: no threads, clocks, I/O, logging or randomness of its own.
  */
-@SuppressWarnings("module") // The node is compiled later.
 module io.jangada.core {
     requires static transitive org.jspecify;
 

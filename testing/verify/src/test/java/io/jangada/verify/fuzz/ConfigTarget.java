@@ -53,7 +53,7 @@ final class ConfigTarget implements FuzzTarget {
             String value = setting.defaultText();
             // Some defaults describe a value instead of being one.
             if (value.matches("(?!none)[^ <]+")) {
-                inputs.add(input(0, setting.key() + ": " + value + "\n"));
+                inputs.add(input(0, setting.key() + ": " + value.replace("{}", "'{}'") + "\n"));
                 inputs.add(input(VARIABLES, setting.variable() + "=" + value));
             }
         }
