@@ -52,7 +52,7 @@ final class ConfigTarget implements FuzzTarget {
         for (Setting setting : Setting.values()) {
             String value = setting.defaultText();
             // Some defaults describe a value instead of being one.
-            if (value.matches("(?!none)[^ <]+")) {
+            if (value.matches("(?!none|any)[^ <]+")) {
                 inputs.add(input(0, setting.key() + ": " + value.replace("{}", "'{}'") + "\n"));
                 inputs.add(input(VARIABLES, setting.variable() + "=" + value));
             }
