@@ -26,6 +26,10 @@
       <artifactId>jangada</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-remote</artifactId>
+    </dependency>
+    <dependency>
       <!-- Optional, so that jangada-verify, which checks these classes, does not get a second SLF4J provider. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

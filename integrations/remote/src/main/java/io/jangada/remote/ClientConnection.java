@@ -2,6 +2,7 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.FrameType;
@@ -21,26 +22,29 @@ final class ClientConnection extends Connection {
     private final ClientContext client;
     private final ServerLink endpoint;
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
+    private final int version;
     private long lastRequest;
+    private @Nullable GroupId selected;
     private FrameBody.@Nullable Welcome welcome;
 
-    private record Attempt(Consumer<FrameBody> reply, Future<?> timer) {}
+    private record Attempt(GroupId group, Consumer<FrameBody> reply, Future<?> timer) {}
 
     ClientConnection(Channel channel, ClientContext client, ServerLink endpoint) {
         super(channel, client.network());
         this.client = client;
         this.endpoint = endpoint;
+        this.version = client.forHosts() ? FrameType.HOST_VERSION : FrameType.GROUP_VERSION;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         setIdleTimeout(RemoteLimits.DEFAULT.idleTimeout());
         sendPreface();
-        send(0, new FrameBody.Hello(FrameType.VERSION, FrameType.VERSION, client.group()));
+        send(0, new FrameBody.Hello(version, version, client.group()));
     }
 
     /** Sends a request once, and passes exactly one reply or failure to the consumer. */
-    void request(FrameBody message, long timeoutNanos, Consumer<FrameBody> reply) {
+    void request(GroupId group, FrameBody message, long timeoutNanos, Consumer<FrameBody> reply) {
         if (!channel.isWritable()) {
             reply.accept(new FrameBody.Failure(
                     FailureKind.OVERLOADED, "Earlier requests have not been sent yet. Send fewer at a time"));
@@ -49,13 +53,28 @@ final class ClientConnection extends Connection {
         long request = ++lastRequest;
         Future<?> timer = client.after(
                 timeoutNanos, () -> abandon(request, "No reply within " + timeoutNanos / 1_000_000 + " ms"));
-        attempts.put(request, new Attempt(reply, timer));
+        attempts.put(request, new Attempt(group, reply, timer));
+        if (client.forHosts() && !group.equals(selected)) {
+            selected = group;
+            send(0, new FrameBody.Select(group));
+        }
         send(request, message);
     }
 
-    /** Ends all open requests with an unknown outcome. Their replies are ignored. */
-    void abandonAll(String reason) {
-        List.copyOf(attempts.keySet()).forEach(request -> abandon(request, reason));
+    /** Asks a host for the views of a group. The server of one group sends them without being asked. */
+    void watch(GroupId group) {
+        if (client.forHosts() && channel.isWritable()) {
+            send(0, new FrameBody.Watch(group));
+        }
+    }
+
+    /** Ends the open requests of a group with an unknown outcome. Their replies are ignored. */
+    void abandonAll(GroupId group, String reason) {
+        attempts.entrySet().stream()
+                .filter(attempt -> attempt.getValue().group().equals(group))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(request -> abandon(request, reason));
     }
 
     private void abandon(long request, String reason) {
@@ -75,8 +94,10 @@ final class ClientConnection extends Connection {
         boolean expected =
                 switch (type) {
                     case WELCOME, REFUSAL -> welcome == null;
-                    case PING, VIEW, RESULT, SESSION, FAILURE -> welcome != null;
-                    case HELLO, COMMAND, QUERY -> false;
+                    case PING, RESULT, SESSION, FAILURE -> welcome != null;
+                    case VIEW -> welcome != null && !client.forHosts();
+                    case GROUP_VIEW, GROUP_LEFT -> welcome != null && client.forHosts();
+                    case HELLO, COMMAND, QUERY, SELECT, WATCH -> false;
                 };
         if (!expected) {
             throw new ProtocolException("it sent an unexpected frame " + type);
@@ -92,15 +113,22 @@ final class ClientConnection extends Connection {
     @Override
     void handle(long request, FrameBody message) throws ProtocolException {
         if (message instanceof FrameBody.Welcome accepted) {
-            if (accepted.version() != FrameType.VERSION) {
+            if (accepted.version() != version) {
                 throw new ProtocolException("it chose the unknown protocol version " + accepted.version());
             }
             welcome = accepted;
             setIdleTimeout(Duration.ofMillis(accepted.idleTimeoutMillis()));
+            if (client.forHosts()) {
+                endpoint.connected(this);
+            }
         } else if (message instanceof FrameBody.Refusal refusal) {
             end(refusal.reason());
         } else if (message instanceof FrameBody.View view) {
-            endpoint.viewArrived(this, requireNonNull(welcome).node(), view);
+            endpoint.viewArrived(this, GroupId.FIRST, requireNonNull(welcome).node(), view);
+        } else if (message instanceof FrameBody.GroupView view) {
+            endpoint.viewArrived(this, view.group(), view.node(), view.view());
+        } else if (message instanceof FrameBody.GroupLeft left) {
+            endpoint.groupLeft(left.group());
         } else if (!(message instanceof FrameBody.Ping)) {
             complete(request, message);
         }
@@ -121,6 +149,6 @@ final class ClientConnection extends Connection {
                         + " maxConnections of the server";
         String reason = problem == null ? closed : problem;
         endpoint.disconnected(reason);
-        abandonAll("No reply, because " + reason);
+        List.copyOf(attempts.keySet()).forEach(request -> abandon(request, "No reply, because " + reason));
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.remote;
 
 import io.jangada.session.SessionOptions;
 import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -9,8 +10,24 @@ import java.util.concurrent.TimeUnit;
 /**
  * The settings and the thread of a client. This one thread runs all its connections, timers and retries, and no code of
  * the user.
+ *
+ * @param group the name that the servers must have
+ * @param forHosts whether the connections are for all groups of hosts, and not for one group
  */
-record ClientContext(Network network, EventLoop loop, String group, SessionOptions options, int maxMessageBytes) {
+record ClientContext(
+        Network network,
+        EventLoop loop,
+        Completions completions,
+        String group,
+        boolean forHosts,
+        SessionOptions options,
+        int maxMessageBytes) {
+
+    /** Closes the connections and ends the thread. Called by another thread. */
+    void close(ServerLinks links) {
+        CompletableFuture.runAsync(links::close, loop).join();
+        network.close();
+    }
 
     Future<?> after(long delayNanos, Runnable task) {
         return loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);

@@ -7,7 +7,6 @@ import io.jangada.transport.tls.TlsFailure;
 import io.jangada.transport.tls.Validity;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandler;
@@ -26,10 +25,17 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
     /** Silence is counted in ticks, so that a pause of this process does not close connections. */
     private static final int TICKS_PER_TIMEOUT = 4;
 
+    /** Frames are collected until the end of the current pass of the thread, or until they have this size. */
+    private static final int WRITE_BYTES = 32 << 10;
+
+    private static final int FIRST_BUFFER_BYTES = 1 << 10;
+
     final Channel channel;
     private final Network network;
     private final FrameReader reader = new FrameReader();
     private @Nullable Future<?> timer;
+    private @Nullable ByteBuf unsent;
+    private long unsentReservedBytes;
     private int silentTicks;
     private boolean ended;
 
@@ -54,13 +60,34 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
         channel.writeAndFlush(FrameWriter.preface(channel.alloc().buffer()));
     }
 
+    /** Called with the reserved bytes of messages that use no memory of this process after their write. */
+    void onSent(long reservedBytes) {}
+
     final void send(long request, FrameBody message) {
-        write(request, message);
+        send(request, message, 0);
     }
 
-    /** Sends a message. The future completes when the message uses no memory of this process. */
-    final ChannelFuture write(long request, FrameBody message) {
-        return channel.writeAndFlush(FrameWriter.frame(channel.alloc().buffer(), request, message));
+    /** Sends a message together with the others of this pass, and then passes the bytes to {@link #onSent}. */
+    final void send(long request, FrameBody message, long reservedBytes) {
+        if (unsent == null) {
+            unsent = channel.alloc().ioBuffer(FIRST_BUFFER_BYTES);
+            Network.runUnlessClosed(channel.eventLoop(), this::flush);
+        }
+        unsentReservedBytes += reservedBytes;
+        if (FrameWriter.frame(unsent, request, message).readableBytes() >= WRITE_BYTES || ended) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        ByteBuf frames = unsent;
+        long reservedBytes = unsentReservedBytes;
+        if (frames != null) {
+            // The write can call handlers that send further messages.
+            unsent = null;
+            unsentReservedBytes = 0;
+            channel.writeAndFlush(frames).addListener(sent -> onSent(reservedBytes));
+        }
     }
 
     final void setIdleTimeout(Duration timeout) {
@@ -90,6 +117,7 @@ abstract class Connection extends SimpleChannelInboundHandler<ByteBuf> implement
         if (!ended) {
             ended = true;
             stopTimer();
+            flush();
             channel.close();
             onEnd(problem);
         }

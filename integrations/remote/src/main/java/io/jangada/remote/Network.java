@@ -6,7 +6,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -29,8 +28,6 @@ final class Network implements AutoCloseable {
             new SynchronousQueue<>(),
             new DefaultThreadFactory("jangada-remote-task", true));
 
-    private static final int WRITES_PER_FLUSH = 256;
-
     final EventLoopGroup threads;
     final ChannelGroup channels;
     private final @Nullable TlsHandlers tls;
@@ -46,7 +43,7 @@ final class Network implements AutoCloseable {
         if (tls != null) {
             channel.pipeline().addLast(side.apply(tls));
         }
-        channel.pipeline().addLast(new FlushConsolidationHandler(WRITES_PER_FLUSH, true), connection);
+        channel.pipeline().addLast(connection);
         channels.add(channel);
     }
 

@@ -2,6 +2,7 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
@@ -11,7 +12,9 @@ import io.jangada.api.error.RaftException;
 import io.jangada.core.model.NodeId;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
+import io.jangada.session.SessionClock;
 import io.jangada.session.SessionOptions;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -22,12 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes commands to a group and reads from it, in a program that is not a member. Each member runs a
- * {@link RemoteServer}.
+ * {@link RemoteServer}. For many groups on hosts, get the clients from a {@link RemoteHosts}.
  *
  * <pre>{@code
  * try (RemoteClient<String> client = RemoteClient.builder(addresses, ResultCodec.TEXT).connect()) {
@@ -42,28 +46,34 @@ import org.jspecify.annotations.Nullable;
  *   <li><strong>Errors</strong>: a future fails with a {@link RaftException} or a {@link NoResultException}. Cancelling
  *       it does not stop the request.
  *   <li><strong>Threads</strong>: all methods are thread-safe, and all except {@link #close} return at once. Futures
- *       complete on a pool of threads. A dependent action may block; it delays no other request.
+ *       complete on a pool of threads. A dependent action may block: the pool then grows, so that other requests wait
+ *       only for milliseconds.
  * </ul>
  *
  * @param <R> the result of a command
  */
 public final class RemoteClient<R> implements AutoCloseable {
+    final Router router;
     private final ClientContext context;
     private final ResultCodec<R> codec;
-    private final Router router;
     private final ClientSession session;
+    private final Consumer<RemoteClient<R>> afterClose;
 
-    /** The calls in progress. Its lock also guards {@link #closed}. */
+    /** The calls in progress. Its lock also guards {@link #sessionEnd}. */
     private final Set<Call> calls = new HashSet<>();
 
-    private boolean closed;
+    /** Completes when this client has stopped using its router; null while the client is open. */
+    private @Nullable CompletableFuture<?> sessionEnd;
 
-    private RemoteClient(ClientContext context, List<String> addresses, ResultCodec<R> codec) {
+    private final AtomicBoolean released = new AtomicBoolean();
+
+    /** @param afterClose releases the router and the connections. Called once, by the thread that closes the client */
+    RemoteClient(ClientContext context, Router router, ResultCodec<R> codec, Consumer<RemoteClient<R>> afterClose) {
         this.context = context;
         this.codec = codec;
-        this.router = new Router(context, addresses);
+        this.router = router;
         this.session = new ClientSession(context, router);
-        context.loop().execute(router::start);
+        this.afterClose = afterClose;
     }
 
     /**
@@ -136,13 +146,14 @@ public final class RemoteClient<R> implements AutoCloseable {
             synchronized (calls) {
                 calls.remove(call);
             }
-            Network.BLOCKING.execute(
-                    failure == null
-                            ? () -> decode(result, decoder, future)
-                            : () -> future.completeExceptionally(failure));
+            context.completions()
+                    .add(
+                            failure == null
+                                    ? () -> decode(result, decoder, future)
+                                    : () -> future.completeExceptionally(failure));
         });
         synchronized (calls) {
-            if (closed) {
+            if (sessionEnd != null) {
                 return CompletableFuture.failedFuture(closedException());
             }
             if (calls.size() >= context.options().maxInFlight()) {
@@ -168,24 +179,32 @@ public final class RemoteClient<R> implements AutoCloseable {
     }
 
     /**
-     * Closes the session and the connections. Waits up to two seconds for the group. Requests in progress fail, with an
-     * {@link OutcomeUnknownException} if they can still take effect.
+     * Closes the session, and the connections unless they belong to a {@link RemoteHosts}. Waits up to two seconds for
+     * the group. Requests in progress fail, with an {@link OutcomeUnknownException} if they can still take effect.
      */
     @Override
     public void close() {
-        List<Call> open;
-        synchronized (calls) {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            open = List.copyOf(calls);
+        endSession().join();
+        if (released.compareAndSet(false, true)) {
+            afterClose.accept(this);
         }
-        CompletableFuture.completedFuture(open)
-                .thenComposeAsync(this::abort, context.loop())
-                .thenRunAsync(router::close, context.loop())
-                .join();
-        context.network().close();
+    }
+
+    /** Rejects further requests, fails those in progress, and closes the session. The future never fails. */
+    CompletableFuture<?> endSession() {
+        synchronized (calls) {
+            if (sessionEnd == null) {
+                sessionEnd = CompletableFuture.completedFuture(List.copyOf(calls))
+                        .thenComposeAsync(this::abort, context.loop());
+            }
+            return sessionEnd;
+        }
+    }
+
+    boolean isClosed() {
+        synchronized (calls) {
+            return sessionEnd != null;
+        }
     }
 
     private CompletableFuture<Boolean> abort(List<Call> open) {
@@ -217,13 +236,13 @@ public final class RemoteClient<R> implements AutoCloseable {
             this.codec = codec;
         }
 
-        /** Sets the name of the group, as in {@link RemoteServer.Builder#group}. */
+        /** Sets the name of the group or of the hosts, as in {@link RemoteServer.Builder#group}. */
         public Builder<R> group(String name) {
             group = RemoteArguments.group(name);
             return this;
         }
 
-        /** Sets the number of requests in progress, their deadline and their retries. They apply to reads too. */
+        /** Sets the number of requests in progress for each group, their deadline and their retries; also of reads. */
         public Builder<R> options(SessionOptions value) {
             RemoteArguments.time("deadline", requireNonNull(value, "value").deadline());
             options = value;
@@ -252,9 +271,27 @@ public final class RemoteClient<R> implements AutoCloseable {
          * @throws IOException if a TLS file cannot be used
          */
         public RemoteClient<R> start() throws IOException {
+            ClientContext context = newContext(false);
+            return clientOn(context, new ServerLinks(context, addresses));
+        }
+
+        private ClientContext newContext(boolean forHosts) throws IOException {
             Network network = new Network("jangada-remote-client", 1, tls);
-            ClientContext context = new ClientContext(network, network.threads.next(), group, options, maxMessageBytes);
-            return new RemoteClient<>(context, addresses, codec);
+            EventLoop loop = network.threads.next();
+            Completions completions = new Completions(loop, Network.BLOCKING, SessionClock.system());
+            return new ClientContext(network, loop, completions, group, forHosts, options, maxMessageBytes);
+        }
+
+        private RemoteClient<R> clientOn(ClientContext context, ServerLinks links) {
+            Router router = new Router(context, links, GroupId.FIRST);
+            context.loop().execute(router::start);
+            context.loop().execute(links::start);
+            return new RemoteClient<>(context, router, codec, closed -> context.close(links));
+        }
+
+        private RemoteHosts<R> hostsOn(ClientContext context, ServerLinks links) {
+            context.loop().execute(links::start);
+            return new RemoteHosts<>(context, links, codec);
         }
 
         /**
@@ -264,20 +301,52 @@ public final class RemoteClient<R> implements AutoCloseable {
          *     message has the reason for each address
          */
         public RemoteClient<R> connect() throws IOException {
-            RemoteClient<R> client = start();
+            ClientContext context = newContext(false);
+            ServerLinks links = new ServerLinks(context, addresses);
+            RemoteClient<R> client = clientOn(context, links);
+            awaitContact(links, client::close);
+            return client;
+        }
+
+        /**
+         * Returns the clients for all groups of hosts, as {@link #start} does for one group. The addresses are those of
+         * servers from {@link RemoteServer#forHost}, and must include a host of each group.
+         *
+         * @throws IOException if a TLS file cannot be used
+         */
+        public RemoteHosts<R> startForHosts() throws IOException {
+            ClientContext context = newContext(true);
+            return hostsOn(context, new ServerLinks(context, addresses));
+        }
+
+        /**
+         * Returns the clients for all groups of hosts, as {@link #startForHosts} does, after one host has accepted the
+         * connection.
+         *
+         * @throws IOException as {@link #connect} does
+         */
+        public RemoteHosts<R> connectToHosts() throws IOException {
+            ClientContext context = newContext(true);
+            ServerLinks links = new ServerLinks(context, addresses);
+            RemoteHosts<R> hosts = hostsOn(context, links);
+            awaitContact(links, hosts::close);
+            return hosts;
+        }
+
+        private void awaitContact(ServerLinks links, Runnable onFailure) throws IOException {
             IOException failure;
             try {
-                if (client.router.firstContact().get(options.deadline().toNanos(), TimeUnit.NANOSECONDS)) {
-                    return client;
+                if (links.firstContact().get(options.deadline().toNanos(), TimeUnit.NANOSECONDS)) {
+                    return;
                 }
-                failure = new IOException(client.router.unreachable());
+                failure = new IOException(links.unreachable());
             } catch (ExecutionException | TimeoutException e) {
-                failure = new IOException(client.router.unreachable(), e);
+                failure = new IOException(links.unreachable(), e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 failure = new InterruptedIOException("Interrupted while connecting to " + addresses);
             }
-            client.close();
+            onFailure.run();
             throw failure;
         }
     }

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param maxMessageBytes the size of a command, query or result, from 1 byte to 1 GiB
  * @param maxPendingBytes the size of all requests in progress and their unsent results, with 4 KiB more for each. Above
  *     it, requests are rejected, and clients retry them. One connection can use a quarter, which must hold the largest
- *     message
+ *     message. On a host, one group gets only a part of the memory that is still free
  * @param idleTimeout the time after which each side closes a connection on which no complete message has arrived, from
  *     1 millisecond to 1 day. Clients send keep-alives in time
  */

@@ -2,7 +2,7 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.api.NodeStatus;
+import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.core.model.MemberInfo;
@@ -20,15 +20,14 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the commands and queries of {@link RemoteClient}s for one node, whose state machine is a
- * {@link SessionStateMachine}.
+ * Accepts the commands and queries of {@link RemoteClient}s for one node, or for {@linkplain #forHost all nodes of a
+ * host}. Their state machines are {@link SessionStateMachine}s.
  *
  * <pre>{@code
  * RemoteServer server = RemoteServer.builder(node, ResultCodec.TEXT).queries(map::query).start("10.0.0.1:7100");
@@ -45,14 +44,11 @@ public final class RemoteServer implements AutoCloseable {
 
     private final Network network;
     private final ServerContext context;
-    private final Consumer<NodeStatus> listener;
     private final InetSocketAddress address;
 
     private RemoteServer(Network network, ServerContext context, InetSocketAddress listen) throws IOException {
         this.network = network;
         this.context = context;
-        this.listener = context::publish;
-        context.publish(context.requests.node().status());
         ChannelFuture bound = new ServerBootstrap()
                 .group(network.threads)
                 .channel(NioServerSocketChannel.class)
@@ -76,7 +72,6 @@ public final class RemoteServer implements AutoCloseable {
         }
         network.channels.add(bound.channel());
         address = (InetSocketAddress) bound.channel().localAddress();
-        context.requests.node().onStatusChange(listener);
     }
 
     /**
@@ -85,7 +80,51 @@ public final class RemoteServer implements AutoCloseable {
      * @param codec encodes the results for clients. It is called by several threads, so results must be immutable
      */
     public static <R> Builder<R> builder(RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
-        return new Builder<>(requireNonNull(node, "node"), requireNonNull(codec, "codec"));
+        return new Builder<>(new OnlyNode<>(requireNonNull(node, "node"), requireNonNull(codec, "codec")));
+    }
+
+    /**
+     * Returns a builder for a server that serves all groups of a host on one port. Pass each node to {@link #serve}.
+     * The clients use {@link RemoteHosts}.
+     *
+     * <pre>{@code
+     * RemoteServer server = RemoteServer.forHost().start("10.0.0.1:7100");
+     * server.serve(new GroupId(7), node, ResultCodec.TEXT, map::query);
+     * }</pre>
+     */
+    public static Builder<?> forHost() {
+        return new Builder<Void>(null);
+    }
+
+    /** Serves a node without queries, as {@link #serve(GroupId, RaftNode, ResultCodec, UnaryOperator)} does. */
+    public <R> void serve(GroupId group, RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
+        serve(group, node, codec, query -> {
+            throw new UnsupportedOperationException("This group has no queries. Pass them to RemoteServer.serve");
+        });
+    }
+
+    /**
+     * Serves the node of a group until the node is closed. Connected clients find the group without any call of theirs.
+     * If the group returns to this host, call this method again with its new node.
+     *
+     * @param codec encodes the results for clients. It is called by several threads, so results must be immutable
+     * @param queries answers reads, as in {@link Builder#queries}
+     * @throws IllegalStateException if this server is closed, is not from {@link #forHost}, or has another node of the
+     *     group that is not closed
+     */
+    public <R> void serve(
+            GroupId group, RaftNode<SessionReply<R>> node, ResultCodec<R> codec, UnaryOperator<byte[]> queries) {
+        requireNonNull(group, "group");
+        NodeRequests<R> requests = new NodeRequests<>(
+                requireNonNull(node, "node"),
+                requireNonNull(codec, "codec"),
+                requireNonNull(queries, "queries"),
+                context.limits.maxMessageBytes());
+        if (!context.forHost) {
+            throw new IllegalStateException(
+                    "Cannot serve group " + group + ": this server is for one node. Use RemoteServer.forHost");
+        }
+        context.services.add(group, requests);
     }
 
     /** Returns the address on which this server listens. */
@@ -98,12 +137,14 @@ public final class RemoteServer implements AutoCloseable {
         return context.connections.size();
     }
 
-    /** Closes the port and all connections, but not the node. Clients repeat their open requests on other members. */
+    /** Closes the port and all connections, but no node. Clients repeat their open requests on other members. */
     @Override
     public void close() {
         network.close();
-        context.requests.node().removeStatusListener(listener);
+        context.services.close();
     }
+
+    private record OnlyNode<R>(RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {}
 
     /**
      * The settings of a server. Not thread-safe.
@@ -111,8 +152,9 @@ public final class RemoteServer implements AutoCloseable {
      * @param <R> the result of a command
      */
     public static final class Builder<R> {
-        private final RaftNode<SessionReply<R>> node;
-        private final ResultCodec<R> codec;
+        /** Null for the server of a host. */
+        private final @Nullable OnlyNode<R> only;
+
         private String group = RemoteArguments.DEFAULT_GROUP;
         private RemoteLimits limits = RemoteLimits.DEFAULT;
         private @Nullable RemoteTls tls;
@@ -121,12 +163,14 @@ public final class RemoteServer implements AutoCloseable {
             throw new UnsupportedOperationException("This server has no queries. Call queries on its builder");
         };
 
-        private Builder(RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
-            this.node = node;
-            this.codec = codec;
+        private Builder(@Nullable OnlyNode<R> only) {
+            this.only = only;
         }
 
-        /** Sets the name of the group. Clients with another name are refused. The default is "default". */
+        /**
+         * Sets the name of the group, or the name that all hosts share. Clients with another name are refused. The
+         * default is "default".
+         */
         public Builder<R> group(String name) {
             group = RemoteArguments.group(name);
             return this;
@@ -135,8 +179,14 @@ public final class RemoteServer implements AutoCloseable {
         /**
          * Sets the function that answers {@link RemoteClient#read}. It runs on the thread that applies commands, must
          * be short, and must not change the state. If it throws an exception, the client gets its class and message.
+         *
+         * @throws IllegalStateException if the server is for a host, whose groups have their own functions
          */
         public Builder<R> queries(UnaryOperator<byte[]> function) {
+            if (only == null) {
+                throw new IllegalStateException(
+                        "Cannot set queries for a whole host. Pass those of each group to RemoteServer.serve");
+            }
             queries = requireNonNull(function, "function");
             return this;
         }
@@ -176,14 +226,20 @@ public final class RemoteServer implements AutoCloseable {
          */
         public RemoteServer start(String address) throws IOException {
             InetSocketAddress listen = RemoteArguments.listenAddress(address);
-            NodeRequests<R> requests = new NodeRequests<>(node, codec, queries, limits.maxMessageBytes());
+            ServerContext context = new ServerContext(group, only == null, limits, new GroupServices(addresses));
             int threads = Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
             Network network = new Network("jangada-remote-server", threads, tls);
             RemoteServer server;
             try {
-                server = new RemoteServer(network, new ServerContext(group, limits, requests, addresses), listen);
+                if (only != null) {
+                    context.services.add(
+                            GroupId.FIRST,
+                            new NodeRequests<>(only.node, only.codec, queries, limits.maxMessageBytes()));
+                }
+                server = new RemoteServer(network, context, listen);
             } catch (Throwable e) {
                 network.close();
+                context.services.close();
                 throw e;
             }
             if ((tls == null || !tls.verifiesClients)

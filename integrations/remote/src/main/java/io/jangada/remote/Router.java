@@ -1,45 +1,67 @@
 package io.jangada.remote;
 
-import static java.util.Objects.requireNonNull;
-
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Tracks the servers and the leader, and chooses the server for each attempt. Runs on the thread of the client. */
+/**
+ * Tracks the servers and the leader of one group, and chooses the server for each attempt. Runs on the thread of the
+ * client.
+ */
 final class Router {
+    /** Other servers are preferred for this many attempt timeouts after a failed request. */
+    private static final int AVOIDED_ATTEMPTS = 4;
+
+    final GroupId group;
     private final ClientContext client;
-    private final List<String> configured;
-    private final Map<String, ServerLink> endpoints = new LinkedHashMap<>();
-    private final CompletableFuture<Boolean> firstContact = new CompletableFuture<>();
+    private final ServerLinks links;
+
+    /** The connected servers that run the group, in the order of their links. */
+    private final List<Route> routes = new ArrayList<>();
+
+    private Set<String> advertised = Set.of();
 
     /** The view with the highest term among those that name a leader. */
     private volatile FrameBody.View newest = FrameBody.View.EMPTY;
 
-    private volatile String problems;
+    /** The number of searches since the view of the group has changed. */
+    private int searches;
 
-    Router(ClientContext client, List<String> configured) {
+    private long nextSearchNanos;
+
+    /** The state of the group on one server. A failure of this group does not change the routes of other groups. */
+    private static final class Route {
+        final ServerLink link;
+        NodeId node = NodeId.NONE;
+        FrameBody.View view = FrameBody.View.EMPTY;
+        long avoidedUntilNanos;
+        int openRequests;
+
+        Route(ServerLink link) {
+            this.link = link;
+        }
+    }
+
+    Router(ClientContext client, ServerLinks links, GroupId group) {
         this.client = client;
-        this.configured = configured;
-        this.problems = "no response from " + configured;
+        this.links = links;
+        this.group = group;
     }
 
     void start() {
-        updateEndpoints();
-    }
-
-    /** Returns a future with true after the first connection, or false if each address has failed before that. */
-    CompletableFuture<Boolean> firstContact() {
-        return firstContact;
+        links.add(this);
+        search(System.nanoTime());
     }
 
     /** Returns the probable leader. Thread-safe. */
@@ -47,88 +69,130 @@ final class Router {
         return newest.leader();
     }
 
-    /** Returns the error message for a client without connections. Thread-safe. */
-    String unreachable() {
-        return "Cannot reach a member of the group \"" + client.group() + "\" (" + problems + ")";
-    }
-
     /** Sends a request once, and passes exactly one reply or failure to the consumer within the timeout. */
     void request(FrameBody message, long timeoutNanos, Consumer<FrameBody> reply) {
         boolean anyMember = message instanceof FrameBody.Query query
                 && (query.level() instanceof ReadLevel.Local || query.level() instanceof ReadLevel.BoundedStale);
         long now = System.nanoTime();
-        ServerLink best = null;
+        Route best = null;
         long bestRank = Long.MAX_VALUE;
-        for (ServerLink each : endpoints.values()) {
-            long rank = each.avoidedNanos(now) + (anyMember ? 0 : distanceToLeader(each));
-            if (each.isConnected() && rank < bestRank) {
+        for (Route each : routes) {
+            long rank = Math.max(0, each.avoidedUntilNanos - now) + (anyMember ? 0 : distanceToLeader(each));
+            if (rank < bestRank) {
                 best = each;
                 bestRank = rank;
             }
         }
-        if (best == null) {
-            reply.accept(new FrameBody.Failure(FailureKind.UNAVAILABLE, unreachable()));
-        } else {
-            best.request(message, timeoutNanos, reply);
+        if (searches == 0 || (bestRank > 0 && now - nextSearchNanos >= 0)) {
+            search(now);
         }
+        if (best == null) {
+            reply.accept(new FrameBody.Failure(FailureKind.UNAVAILABLE, links.notFound(group)));
+        } else {
+            send(best, message, timeoutNanos, reply);
+        }
+    }
+
+    /** Asks the other hosts whether they run the group, because it may have started or moved there. */
+    private void search(long now) {
+        searches = Math.min(searches + 1, Long.SIZE);
+        nextSearchNanos = now + client.backoffNanos(searches);
+        for (ServerLink link : links.all()) {
+            if (routeOver(link) == null) {
+                link.watch(group);
+            }
+        }
+    }
+
+    private void send(Route route, FrameBody message, long timeoutNanos, Consumer<FrameBody> consumer) {
+        route.openRequests++;
+        route.link.request(group, message, timeoutNanos, reply -> {
+            route.openRequests--;
+            if (reply instanceof FrameBody.Failure failure) {
+                if (failure.kind() != FailureKind.TOO_LARGE && failure.kind() != FailureKind.NO_RESULT) {
+                    long attemptNanos = client.options().attemptTimeout().toNanos();
+                    route.avoidedUntilNanos = System.nanoTime() + AVOIDED_ATTEMPTS * attemptNanos;
+                }
+                consumer.accept(new FrameBody.Failure(failure.kind(), route.link.address + ": " + failure.reason()));
+            } else {
+                route.avoidedUntilNanos = System.nanoTime();
+                consumer.accept(reply);
+            }
+        });
     }
 
     /** Returns 0 for the leader, 1 for a member that can forward to it, and 2 for others. */
-    private int distanceToLeader(ServerLink endpoint) {
-        if (endpoint.view().leader().isNone() || endpoint.view().term() < newest.term()) {
+    private int distanceToLeader(Route route) {
+        if (route.view.leader().isNone() || route.view.term() < newest.term()) {
             return 2;
         }
-        return endpoint.node().equals(newest.leader()) ? 0 : 1;
+        return route.node.equals(newest.leader()) ? 0 : 1;
+    }
+
+    private @Nullable Route routeOver(ServerLink link) {
+        for (Route each : routes) {
+            if (each.link == link) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    void viewArrived(ServerLink link, NodeId node, FrameBody.View view) {
+        Route route = routeOver(link);
+        if (route == null) {
+            route = new Route(link);
+            routes.add(route);
+            routes.sort(Comparator.comparingLong(each -> each.link.order));
+        }
+        route.node = node;
+        route.view = view;
+        route.avoidedUntilNanos = System.nanoTime();
+        changed();
+    }
+
+    /** Removes a server that is disconnected, or that has stopped the group. */
+    void lost(ServerLink link) {
+        if (routes.removeIf(each -> each.link == link)) {
+            changed();
+        }
     }
 
     private void changed() {
-        List<ServerLink> all = List.copyOf(endpoints.values());
-        long previousTerm = newest.term();
-        newest = all.stream()
-                .map(ServerLink::view)
+        FrameBody.View previous = newest;
+        newest = routes.stream()
+                .map(each -> each.view)
                 .filter(view -> !view.leader().isNone())
                 .max(Comparator.comparingLong(FrameBody.View::term))
                 .orElse(FrameBody.View.EMPTY);
-        problems = all.stream().map(ServerLink::problem).collect(Collectors.joining("; "));
-        if (all.stream().anyMatch(ServerLink::isConnected)) {
-            updateEndpoints();
-            firstContact.complete(true);
-        } else if (all.stream().allMatch(ServerLink::hasFailedToConnect)) {
-            firstContact.complete(false);
+        if (!newest.equals(previous)) {
+            searches = 0;
         }
-        for (ServerLink each : all) {
-            // The previous leader may hang. Its requests would otherwise wait for their timeout.
-            if (newest.term() > previousTerm && each.view().term() < newest.term()) {
-                each.abandonRequests("No reply before node " + newest.leader() + " became the leader");
-            }
-        }
-    }
-
-    /** Connects to the configured and the advertised addresses, and disconnects from others. */
-    private void updateEndpoints() {
-        List<String> wanted = Stream.concat(
-                        configured.stream(),
-                        endpoints.values().stream().flatMap(each -> each.view().addresses().stream()))
+        // Only a member that knows the leader and advertises addresses shows that others are obsolete.
+        advertise(Stream.concat(
+                        routes.stream().flatMap(each -> each.view.addresses().stream()),
+                        newest.addresses().isEmpty() ? advertised.stream() : Stream.empty())
                 .distinct()
-                .limit(configured.size() + (long) FrameBody.View.MAX_ADDRESSES)
-                .toList();
-        for (String address : List.copyOf(endpoints.keySet())) {
-            // Only a member that knows the leader and advertises addresses shows that others are obsolete.
-            if (!wanted.contains(address) && !newest.addresses().isEmpty()) {
-                requireNonNull(endpoints.remove(address)).close();
-            }
-        }
-        for (String address : wanted) {
-            if (!endpoints.containsKey(address)
-                    && endpoints.size() < configured.size() + FrameBody.View.MAX_ADDRESSES) {
-                ServerLink added = new ServerLink(address, client, this::changed);
-                endpoints.put(address, added);
-                added.connect();
+                .limit(FrameBody.View.MAX_ADDRESSES)
+                .collect(Collectors.toCollection(LinkedHashSet::new)));
+        for (Route each : List.copyOf(routes)) {
+            // The previous leader may hang. Its requests would otherwise wait for their timeout.
+            if (newest.term() > previous.term() && each.view.term() < newest.term() && each.openRequests > 0) {
+                each.link.abandonRequests(group, "No reply before node " + newest.leader() + " became the leader");
             }
         }
     }
 
+    private void advertise(Set<String> next) {
+        Set<String> previous = advertised;
+        advertised = next;
+        links.readvertise(previous, next);
+    }
+
+    /** Stops following the group. */
     void close() {
-        endpoints.values().forEach(ServerLink::close);
+        links.remove(this);
+        routes.clear();
+        advertise(Set.of());
     }
 }

@@ -1,5 +1,8 @@
 package io.jangada.remote;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.GroupId;
 import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
@@ -7,6 +10,8 @@ import io.jangada.remote.wire.FrameType;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.ProtocolException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +19,20 @@ import org.jspecify.annotations.Nullable;
 final class ServerConnection extends Connection {
     private final ServerContext server;
     private final MemoryBudget.Share memory;
-    private boolean welcomed;
-    private FrameBody.@Nullable View sentView;
+
+    /** The watched groups whose current view the client lacks. Guarded by its own lock, because nodes add to it. */
+    private final Set<GroupId> changedViews = new LinkedHashSet<>();
+
+    /** The version of the protocol; 0 before the greeting. */
+    private int version;
+
+    private boolean watches;
+
+    /** The group of the following requests. */
+    private @Nullable GroupId selected;
+
+    /** The node for the request that is arriving; null between requests. */
+    private @Nullable GroupService arrivingFor;
 
     /** The memory reserved for the request that is arriving. */
     private long arrivingBytes;
@@ -42,12 +59,21 @@ final class ServerConnection extends Connection {
         if (hasEnded()) {
             return false;
         }
-        if (type == (welcomed ? FrameType.PING : FrameType.HELLO)) {
-            return true;
-        }
-        if (!welcomed || (type != FrameType.COMMAND && type != FrameType.QUERY)) {
+        boolean expected =
+                switch (type) {
+                    case HELLO -> version == 0;
+                    case PING -> version != 0;
+                    case SELECT, WATCH -> version == FrameType.HOST_VERSION;
+                    case COMMAND, QUERY -> selected != null;
+                    case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT -> false;
+                };
+        if (!expected) {
             throw new ProtocolException("it sent an unexpected frame " + type);
         }
+        return (type != FrameType.COMMAND && type != FrameType.QUERY) || admitRequest(type, request, bodyBytes);
+    }
+
+    private boolean admitRequest(FrameType type, long request, int bodyBytes) {
         int bytes = type.payloadBytes(bodyBytes);
         int limit = server.limits.maxMessageBytes();
         if (bytes > limit) {
@@ -55,10 +81,16 @@ final class ServerConnection extends Connection {
             send(request, new FrameBody.Failure(FailureKind.TOO_LARGE, reason));
             return false;
         }
-        if (!memory.reserve(MemoryBudget.costOf(bytes))) {
+        GroupService service = server.services.find(requireNonNull(selected));
+        if (service == null) {
+            send(request, new FrameBody.Failure(FailureKind.UNAVAILABLE, "This server runs no node of the group"));
+            return false;
+        }
+        if (!memory.admit(service.group, MemoryBudget.costOf(bytes))) {
             send(request, noMemory(FailureKind.OVERLOADED));
             return false;
         }
+        arrivingFor = service;
         arrivingBytes = MemoryBudget.costOf(bytes);
         return true;
     }
@@ -67,9 +99,13 @@ final class ServerConnection extends Connection {
     void handle(long request, FrameBody message) throws ProtocolException {
         if (message instanceof FrameBody.Command command) {
             // If the result does not fit into memory, the command has still taken effect. A retry gets its result.
-            replyLater(request, server.requests.propose(command), FailureKind.UNKNOWN);
+            replyLater(request, requireNonNull(arrivingFor).requests.propose(command), FailureKind.UNKNOWN);
+        } else if (message instanceof FrameBody.Select select) {
+            selected = select.group();
         } else if (message instanceof FrameBody.Query query) {
-            replyLater(request, server.requests.read(query), FailureKind.OVERLOADED);
+            replyLater(request, requireNonNull(arrivingFor).requests.read(query), FailureKind.OVERLOADED);
+        } else if (message instanceof FrameBody.Watch watch) {
+            sendView(watch.group());
         } else if (message instanceof FrameBody.Hello hello) {
             greet(hello);
         } else {
@@ -78,19 +114,41 @@ final class ServerConnection extends Connection {
     }
 
     private void greet(FrameBody.Hello hello) {
-        if (hello.lowestVersion() > FrameType.VERSION || hello.highestVersion() < FrameType.VERSION) {
-            refuse("the server speaks version " + FrameType.VERSION + " of the protocol, and the client "
-                    + hello.lowestVersion() + " to " + hello.highestVersion() + ". Update the older program");
+        int highest = server.forHost ? FrameType.HOST_VERSION : FrameType.GROUP_VERSION;
+        GroupId named = server.groupNamed(hello.group());
+        if (hello.lowestVersion() > highest || hello.highestVersion() < FrameType.GROUP_VERSION) {
+            refuse("the server speaks at most version " + highest + " of the protocol, and the client "
+                    + hello.lowestVersion() + " to " + hello.highestVersion() + ". "
+                    + (server.forHost ? "" : "A RemoteHosts needs a server from RemoteServer.forHost. ")
+                    + "Update the older program");
+        } else if (named != null && hello.lowestVersion() <= FrameType.GROUP_VERSION) {
+            greetForGroup(named);
         } else if (!hello.group().equals(server.group)) {
             refuse("the server belongs to the group \"" + server.group
                     + "\", and the client names another one. Correct its addresses or its group");
+        } else if (hello.highestVersion() < FrameType.HOST_VERSION) {
+            refuse("the server runs the groups of a host, and the client names none of them. Use connectToHosts, or add"
+                    + " the id of a group to the name, as in \"" + server.group + ".7\"");
         } else {
-            welcomed = true;
-            NodeId self = server.requests.node().status().raft().self();
-            int idleMillis = (int) server.limits.idleTimeout().toMillis();
-            send(0, new FrameBody.Welcome(FrameType.VERSION, self, idleMillis));
-            sendView();
+            welcome(FrameType.HOST_VERSION, NodeId.NONE);
         }
+    }
+
+    private void greetForGroup(GroupId group) {
+        GroupService service = server.services.find(group);
+        if (service == null) {
+            refuse("the server runs no node of the group. Start the node, or use the other members");
+        } else {
+            selected = group;
+            welcome(FrameType.GROUP_VERSION, service.self);
+            updateView(group);
+        }
+    }
+
+    private void welcome(int chosenVersion, NodeId self) {
+        version = chosenVersion;
+        send(0, new FrameBody.Welcome(version, self, (int)
+                server.limits.idleTimeout().toMillis()));
     }
 
     private void refuse(String reason) {
@@ -100,12 +158,13 @@ final class ServerConnection extends Connection {
 
     /** Sends a reply when it is ready. The memory stays reserved until then, even if the connection ends. */
     private void replyLater(long request, CompletableFuture<FrameBody> future, FailureKind withoutMemory) {
+        GroupId group = requireNonNull(arrivingFor).group;
         long requestBytes = arrivingBytes;
-        arrivingBytes = 0;
+        arrivingFor = null;
         future.thenAccept(reply -> {
             long replyBytes = MemoryBudget.costOf(
                     reply instanceof FrameBody.Result result ? result.payload().bytes().length : 0);
-            if (memory.reserve(replyBytes - requestBytes)) {
+            if (memory.exchange(group, requestBytes, replyBytes)) {
                 reply(request, reply, replyBytes);
             } else {
                 reply(request, noMemory(withoutMemory), requestBytes);
@@ -114,37 +173,84 @@ final class ServerConnection extends Connection {
     }
 
     private void reply(long request, FrameBody reply, long reservedBytes) {
-        Network.runUnlessClosed(
-                channel.eventLoop(), () -> write(request, reply).addListener(sent -> memory.release(reservedBytes)));
+        Network.runUnlessClosed(channel.eventLoop(), () -> send(request, reply, reservedBytes));
+    }
+
+    @Override
+    void onSent(long reservedBytes) {
+        memory.release(reservedBytes);
     }
 
     private FrameBody noMemory(FailureKind kind) {
         return new FrameBody.Failure(
                 kind,
                 "Requests and results exceed maxPendingBytes (" + server.limits.maxPendingBytes()
-                        + "), or a quarter of it for this client. Send fewer at a time, or raise the limit");
+                        + "), or the part of it for this client or group. Send fewer at a time, or raise the limit");
     }
 
-    /** Sends the current view, unless the client has it or does not read. */
-    void sendView() {
-        FrameBody.View view = server.view();
-        if (welcomed && channel.isWritable() && !view.equals(sentView)) {
-            sentView = view;
-            send(0, view);
+    /** Sends the current view of a watched group soon. Thread-safe. */
+    void viewChanged(GroupId group) {
+        synchronized (changedViews) {
+            if (changedViews.add(group) && changedViews.size() == 1) {
+                Network.runUnlessClosed(channel.eventLoop(), this::updateViews);
+            }
         }
+    }
+
+    /** Sends the changed views while the client reads. */
+    private void updateViews() {
+        while (channel.isWritable() && !hasEnded()) {
+            GroupId group;
+            synchronized (changedViews) {
+                if (changedViews.isEmpty()) {
+                    return;
+                }
+                group = changedViews.iterator().next();
+                changedViews.remove(group);
+            }
+            updateView(group);
+        }
+    }
+
+    private void updateView(GroupId group) {
+        if (sendView(group)) {
+            return;
+        }
+        if (version == FrameType.HOST_VERSION) {
+            send(0, new FrameBody.GroupLeft(group));
+        } else {
+            end(null);
+        }
+    }
+
+    /** Sends the current view of a group and watches it. Returns false if no node of the group runs here. */
+    private boolean sendView(GroupId group) {
+        GroupService service = server.services.find(group);
+        FrameBody.View view = service == null ? null : service.watch(this);
+        if (service == null || view == null) {
+            return false;
+        }
+        watches = true;
+        send(0, version == FrameType.HOST_VERSION ? new FrameBody.GroupView(group, service.self, view) : view);
+        return true;
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         // A client that reads no replies must not cause more of them. The idle timeout then ends its connection.
         channel.config().setAutoRead(channel.isWritable());
-        sendView();
+        updateViews();
     }
 
     @Override
     void onEnd(@Nullable String problem) {
-        memory.release(arrivingBytes);
-        arrivingBytes = 0;
+        if (arrivingFor != null) {
+            memory.exchange(arrivingFor.group, arrivingBytes, 0);
+            arrivingFor = null;
+        }
+        if (watches) {
+            server.services.unwatch(this);
+        }
         server.connections.remove(this);
         if (problem != null) {
             server.report(channel, problem);

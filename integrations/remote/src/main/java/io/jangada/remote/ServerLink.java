@@ -2,9 +2,9 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
-import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.transport.tls.TlsFailure;
 import io.netty.bootstrap.Bootstrap;
@@ -29,27 +29,25 @@ final class ServerLink {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(8 << 20, 16 << 20);
 
-    /** Other servers are preferred for this many attempt timeouts after a failed request. */
-    private static final int AVOIDED_ATTEMPTS = 4;
+    final String address;
 
-    private final String address;
+    /** The position among the links of the client. The configured addresses come first. */
+    final long order;
+
     private final ClientContext client;
-    private final Runnable onChange;
+    private final ServerLinks owner;
 
     private @Nullable Channel channel;
     private @Nullable ClientConnection connection;
-    private NodeId node = NodeId.NONE;
-    private FrameBody.View view = FrameBody.View.EMPTY;
     private String problem = "it has not responded yet";
     private int failedConnections;
-    private long avoidedUntilNanos = System.nanoTime();
     private boolean closed;
 
-    /** Creates an endpoint that runs {@code onChange} after each new view and each failed connection. */
-    ServerLink(String address, ClientContext client, Runnable onChange) {
+    ServerLink(String address, long order, ClientContext client, ServerLinks owner) {
         this.address = address;
+        this.order = order;
         this.client = client;
-        this.onChange = onChange;
+        this.owner = owner;
     }
 
     /** Looks up the host, whose addresses can change, and connects to it. */
@@ -95,48 +93,53 @@ final class ServerLink {
         }));
     }
 
-    void viewArrived(ClientConnection from, NodeId sender, FrameBody.View current) {
-        connection = from;
-        node = sender;
-        view = current;
+    void connected(ClientConnection current) {
+        connection = current;
         failedConnections = 0;
-        avoidedUntilNanos = System.nanoTime();
-        onChange.run();
+        owner.connected(this);
+    }
+
+    void viewArrived(ClientConnection from, GroupId group, NodeId node, FrameBody.View view) {
+        boolean first = connection == null;
+        connection = from;
+        owner.viewArrived(this, group, node, view);
+        // The link to the server of one group is ready with its first view, so that the client knows the leader.
+        if (first) {
+            connected(from);
+        }
+    }
+
+    void groupLeft(GroupId group) {
+        owner.groupLeft(this, group);
     }
 
     void disconnected(String reason) {
+        boolean wasConnected = connection != null;
         connection = null;
-        view = FrameBody.View.EMPTY;
-        if (closed) {
-            return;
-        }
-        if (failedConnections == 0 || !reason.equals(problem)) {
-            LOG.warn("No connection to the server {}: {}", SafeText.escape(address), SafeText.escape(reason));
-        }
-        problem = reason;
-        client.after(client.backoffNanos(++failedConnections), this::connect);
-        onChange.run();
-    }
-
-    /** Sends a request on the current connection, and adds this address to the reason of a failure. */
-    void request(FrameBody message, long timeoutNanos, Consumer<FrameBody> consumer) {
-        requireNonNull(connection).request(message, timeoutNanos, reply -> {
-            if (reply instanceof FrameBody.Failure failure) {
-                if (failure.kind() != FailureKind.TOO_LARGE && failure.kind() != FailureKind.NO_RESULT) {
-                    long attemptNanos = client.options().attemptTimeout().toNanos();
-                    avoidedUntilNanos = System.nanoTime() + AVOIDED_ATTEMPTS * attemptNanos;
-                }
-                consumer.accept(new FrameBody.Failure(failure.kind(), address + ": " + failure.reason()));
-            } else {
-                avoidedUntilNanos = System.nanoTime();
-                consumer.accept(reply);
+        if (!closed) {
+            if (failedConnections == 0 || !reason.equals(problem)) {
+                LOG.warn("No connection to the server {}: {}", SafeText.escape(address), SafeText.escape(reason));
             }
-        });
+            problem = reason;
+            client.after(client.backoffNanos(++failedConnections), this::connect);
+        }
+        owner.disconnected(this, wasConnected);
     }
 
-    void abandonRequests(String reason) {
+    /** Sends a request on the current connection. */
+    void request(GroupId group, FrameBody message, long timeoutNanos, Consumer<FrameBody> reply) {
+        requireNonNull(connection).request(group, message, timeoutNanos, reply);
+    }
+
+    void watch(GroupId group) {
         if (connection != null) {
-            connection.abandonAll(reason);
+            connection.watch(group);
+        }
+    }
+
+    void abandonRequests(GroupId group, String reason) {
+        if (connection != null) {
+            connection.abandonAll(group, reason);
         }
     }
 
@@ -146,20 +149,6 @@ final class ServerLink {
 
     boolean hasFailedToConnect() {
         return failedConnections > 0;
-    }
-
-    /** Returns for how long other servers are still preferred; 0 if the last request has succeeded. */
-    long avoidedNanos(long nowNanos) {
-        return Math.max(0, avoidedUntilNanos - nowNanos);
-    }
-
-    NodeId node() {
-        return node;
-    }
-
-    /** Returns the last view on the current connection, or an empty one. */
-    FrameBody.View view() {
-        return view;
     }
 
     /** Returns the address and the reason why there is no connection. */

@@ -2,6 +2,7 @@ package io.jangada.remote.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.model.NodeId;
 import io.jangada.session.SessionReply;
@@ -40,11 +41,19 @@ final class BodyDecoder {
             case WELCOME ->
                 new FrameBody.Welcome(unsigned(in), new NodeId(in.getLong()), (int) positive("timeout", in.getInt()));
             case REFUSAL -> new FrameBody.Refusal(text(in));
-            case VIEW -> new FrameBody.View(in.getLong(), new NodeId(in.getLong()), addresses(in));
+            case VIEW -> view(in);
             case RESULT -> new FrameBody.Result(rest(in));
             case SESSION -> new FrameBody.SessionStatus(session(in.get(), in.getLong(), in.getLong()));
             case FAILURE -> new FrameBody.Failure(FailureKind.ofCode(in.get()), text(in));
+            case SELECT -> new FrameBody.Select(new GroupId(in.getLong()));
+            case WATCH -> new FrameBody.Watch(new GroupId(in.getLong()));
+            case GROUP_VIEW -> new FrameBody.GroupView(new GroupId(in.getLong()), new NodeId(in.getLong()), view(in));
+            case GROUP_LEFT -> new FrameBody.GroupLeft(new GroupId(in.getLong()));
         };
+    }
+
+    private static FrameBody.View view(ByteBuffer in) throws ProtocolException {
+        return new FrameBody.View(in.getLong(), new NodeId(in.getLong()), addresses(in));
     }
 
     private static ReadLevel level(int code, long lagNanos) throws ProtocolException {

@@ -1,5 +1,6 @@
 package io.jangada.remote.wire;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.model.NodeId;
 import io.jangada.session.SessionReply;
@@ -33,6 +34,18 @@ public sealed interface FrameBody {
 
         public static final View EMPTY = new View(0, NodeId.NONE, List.of());
     }
+
+    /** Names the group of the following requests. */
+    record Select(GroupId group) implements FrameBody {}
+
+    /** Requests the views of a group. */
+    record Watch(GroupId group) implements FrameBody {}
+
+    /** The view of the node that a host runs for a group. */
+    record GroupView(GroupId group, NodeId node, View view) implements FrameBody {}
+
+    /** Reports that a host has stopped a group. */
+    record GroupLeft(GroupId group) implements FrameBody {}
 
     /** The result of a command or query. */
     record Result(Payload payload) implements FrameBody {}

@@ -4,13 +4,15 @@ import io.jangada.session.SessionCommand;
 import java.net.ProtocolException;
 
 /**
- * The frames of the client protocol, version 1.
+ * The frames of the client protocol. A connection has version 1 if it is for one group, and version 2 if it is for all
+ * groups of a host. The greeting selects the version.
  *
  * <p>Each side first sends the 4 bytes "JGRC", then frames: type (1 byte), request number (8; 0 outside of requests),
  * length of the body (4), body. Numbers are big endian. A text is its length (2) and UTF-8. The client waits for
  * {@link #WELCOME} before it sends requests. Each request gets one reply, in any order.
  *
- * <p>The header, {@link #HELLO} and {@link #REFUSAL} are the same in all versions.
+ * <p>The header, {@link #HELLO} and {@link #REFUSAL} are the same in all versions. Version 2 replaces {@link #VIEW} by
+ * the frames from {@link #SELECT} on, and its {@link #WELCOME} has the node 0.
  */
 public enum FrameType {
     /** The first frame of a client: lowest version (1), highest version (1), name of the group (text). */
@@ -32,10 +34,21 @@ public enum FrameType {
     /** A reply: kind (1: opened 0, alive 1, closed 2, expired 3), session (8), time to live in milliseconds (8). */
     SESSION(9),
     /** A reply: {@link FailureKind} (1), reason (text). */
-    FAILURE(10);
+    FAILURE(10),
+    /** The client names the group (8) of the following requests. No reply. */
+    SELECT(11),
+    /** The client asks for the views of a group (8). A host that does not run the group ignores it. */
+    WATCH(12),
+    /** Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. */
+    GROUP_VIEW(13),
+    /** A watched group (8) has stopped on this host. This ends the watch. */
+    GROUP_LEFT(14);
 
-    /** The only version that this program speaks. */
-    public static final int VERSION = 1;
+    /** The version of a connection for one group. */
+    public static final int GROUP_VERSION = 1;
+
+    /** The version of a connection for all groups of a host. */
+    public static final int HOST_VERSION = 2;
 
     static final int MAGIC = 0x4a475243;
     static final int HEADER_BYTES = 13;
@@ -61,7 +74,7 @@ public enum FrameType {
     int maxBodyBytes() {
         return switch (this) {
             case COMMAND, QUERY, RESULT -> Integer.MAX_VALUE;
-            case VIEW -> 256 << 10;
+            case VIEW, GROUP_VIEW -> 256 << 10;
             default -> 4 << 10;
         };
     }

@@ -36,6 +36,9 @@ public final class FrameWriter {
         } else if (message instanceof FrameBody.Result result) {
             out.writeBytes(result.payload().bytes());
             return FrameType.RESULT;
+        } else if (message instanceof FrameBody.Select select) {
+            out.writeLong(select.group().value());
+            return FrameType.SELECT;
         } else if (message instanceof FrameBody.Query query) {
             level(out, query.level());
             out.writeBytes(query.payload().bytes());
@@ -46,11 +49,23 @@ public final class FrameWriter {
         } else if (message instanceof FrameBody.Failure failure) {
             text(out.writeByte(failure.kind().code), failure.reason());
             return FrameType.FAILURE;
-        } else if (message instanceof FrameBody.View view) {
-            out.writeLong(view.term()).writeLong(view.leader().value());
-            out.writeByte(view.addresses().size());
-            view.addresses().forEach(address -> text(out, address));
+        }
+        return controlBody(out, message);
+    }
+
+    private static FrameType controlBody(ByteBuf out, FrameBody message) {
+        if (message instanceof FrameBody.View view) {
+            view(out, view);
             return FrameType.VIEW;
+        } else if (message instanceof FrameBody.GroupView view) {
+            view(out.writeLong(view.group().value()).writeLong(view.node().value()), view.view());
+            return FrameType.GROUP_VIEW;
+        } else if (message instanceof FrameBody.Watch watch) {
+            out.writeLong(watch.group().value());
+            return FrameType.WATCH;
+        } else if (message instanceof FrameBody.GroupLeft left) {
+            out.writeLong(left.group().value());
+            return FrameType.GROUP_LEFT;
         } else if (message instanceof FrameBody.Hello hello) {
             text(out.writeByte(hello.lowestVersion()).writeByte(hello.highestVersion()), hello.group());
             return FrameType.HELLO;
@@ -62,6 +77,12 @@ public final class FrameWriter {
             return FrameType.REFUSAL;
         }
         return FrameType.PING;
+    }
+
+    private static void view(ByteBuf out, FrameBody.View view) {
+        out.writeLong(view.term()).writeLong(view.leader().value());
+        out.writeByte(view.addresses().size());
+        view.addresses().forEach(address -> text(out, address));
     }
 
     private static void level(ByteBuf out, ReadLevel level) {

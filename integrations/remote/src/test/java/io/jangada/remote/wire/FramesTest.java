@@ -2,6 +2,7 @@ package io.jangada.remote.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class FramesTest {
     private static final Payload AB = new Payload(new byte[] {(byte) 0xab});
 
-    /** The type and the body of each message in version 1. Released programs depend on these bytes. */
+    /** The type and the body of each message. Released programs depend on these bytes. */
     private static final List<Map.Entry<FrameBody, String>> GOLDEN = List.of(
             Map.entry(new FrameBody.Hello(1, 2, "g"), "01 01 02 000167"),
             Map.entry(new FrameBody.Ping(), "02"),
@@ -45,7 +46,14 @@ class FramesTest {
             Map.entry(session(new SessionReply.Alive<>()), "09 01 0000000000000000 0000000000000000"),
             Map.entry(session(new SessionReply.Closed<>()), "09 02 0000000000000000 0000000000000000"),
             Map.entry(session(new SessionReply.Expired<>(1)), "09 03 0000000000000001 0000000000000000"),
-            Map.entry(new FrameBody.Failure(FailureKind.UNKNOWN, "g"), "0a 05 000167"));
+            Map.entry(new FrameBody.Failure(FailureKind.UNKNOWN, "g"), "0a 05 000167"),
+            Map.entry(new FrameBody.Select(new GroupId(9)), "0b 0000000000000009"),
+            Map.entry(new FrameBody.Watch(new GroupId(9)), "0c 0000000000000009"),
+            Map.entry(
+                    new FrameBody.GroupView(
+                            new GroupId(9), NodeId.of(3), new FrameBody.View(1, NodeId.of(2), List.of("g:1"))),
+                    "0d 0000000000000009 0000000000000003 0000000000000001 0000000000000002 01 0003673a31"),
+            Map.entry(new FrameBody.GroupLeft(new GroupId(9)), "0e 0000000000000009"));
 
     private static FrameBody session(SessionReply<FrameBody> reply) {
         return new FrameBody.SessionStatus(reply);
@@ -78,7 +86,7 @@ class FramesTest {
     }
 
     @Test
-    void theBytesOfVersion1DoNotChange() {
+    void theBytesDoNotChange() {
         StringBuilder expected = new StringBuilder("4a475243");
         for (Map.Entry<FrameBody, String> each : GOLDEN) {
             String hex = each.getValue().replace(" ", "");

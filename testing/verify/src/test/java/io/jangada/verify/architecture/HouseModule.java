@@ -52,7 +52,7 @@ enum HouseModule {
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case SPRING -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER);
-            case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
+            case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE);
             case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case SERVER -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, ETCD);
             case EMBEDDED -> EnumSet.of(SERVER);

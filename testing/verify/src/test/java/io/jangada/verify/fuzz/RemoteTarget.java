@@ -2,6 +2,7 @@ package io.jangada.verify.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
@@ -106,10 +107,19 @@ final class RemoteTarget implements FuzzTarget {
                 new FrameBody.Result(text),
                 new FrameBody.SessionStatus(new SessionReply.Opened<>(1, 1_000)),
                 new FrameBody.Failure(FailureKind.OVERLOADED, "later"));
+        GroupId group = new GroupId(7);
+        byte[] ofHosts = connection(
+                new FrameBody.Hello(2, 2, "hosts"),
+                new FrameBody.Watch(group),
+                new FrameBody.Select(group),
+                command(SessionCommand.open(1)),
+                new FrameBody.GroupView(group, Samples.ONE, new FrameBody.View(2, Samples.TWO, List.of("a:1"))),
+                new FrameBody.GroupLeft(group));
         Receiver receiver = new Receiver();
         new FrameReader().read(Unpooled.wrappedBuffer(requests), receiver);
         return List.of(
                 Pieces.join(Pieces.piece(0, requests)),
+                Pieces.join(Pieces.piece(0, ofHosts)),
                 Pieces.join(
                         Pieces.piece(0, Arrays.copyOf(replies, 20)),
                         Pieces.piece(0, Arrays.copyOfRange(replies, 20, replies.length))),

@@ -1,0 +1,246 @@
+package io.jangada.remote;
+
+import static io.jangada.remote.ServedGroup.LIMITS;
+import static io.jangada.remote.ServedGroup.PATIENT;
+import static io.jangada.remote.ServedGroup.address;
+import static io.jangada.remote.ServedGroup.bytes;
+import static io.jangada.remote.ServedGroup.clientOf;
+import static io.jangada.remote.ServedGroup.failure;
+import static io.jangada.remote.ServedGroup.read;
+import static io.jangada.remote.ServedGroup.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.ForwardingNode;
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.api.error.NodeClosedException;
+import io.jangada.core.model.NodeId;
+import io.jangada.remote.wire.FrameBody;
+import io.jangada.remote.wire.Payload;
+import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionReply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Serves one real node under many group ids. The examples and the tests with processes use real hosts. */
+@Timeout(180)
+class RemoteHostsTest {
+    private static final GroupId SEVEN = new GroupId(7);
+    private static final GroupId EIGHT = new GroupId(8);
+
+    private final ServedGroup group = new ServedGroup(1);
+
+    /** A node that can be closed without the real one, and whose reads can wait. */
+    private final class Replica extends ForwardingNode<SessionReply<String>> {
+        final List<Consumer<NodeStatus>> listeners = new CopyOnWriteArrayList<>();
+        final Semaphore arrivedReads = new Semaphore(0);
+        volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+        private final RaftNode<SessionReply<String>> real =
+                group.cluster.leader().raft();
+        private volatile NodeStatus.Health health = NodeStatus.Health.RUNNING;
+
+        Replica() {
+            super(group.cluster.leader().raft());
+        }
+
+        @Override
+        public <Q> CompletableFuture<Q> read(ReadLevel level, Supplier<? extends Q> query) {
+            arrivedReads.release();
+            return gate.thenCompose(open -> real.<Q>read(level, query));
+        }
+
+        @Override
+        public NodeStatus status() {
+            return new NodeStatus(health, real.status().raft(), 1, null);
+        }
+
+        @Override
+        public void onStatusChange(Consumer<NodeStatus> listener) {
+            listeners.add(listener);
+        }
+
+        @Override
+        public void removeStatusListener(Consumer<NodeStatus> listener) {
+            listeners.remove(listener);
+        }
+
+        @Override
+        public void close() {
+            health = NodeStatus.Health.CLOSED;
+            listeners.forEach(listener -> listener.accept(status()));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    private RemoteServer host() throws IOException {
+        return group.own(RemoteServer.forHost().limits(LIMITS).start("127.0.0.1:0"));
+    }
+
+    private Replica serve(RemoteServer host, GroupId id, String answer) {
+        Replica replica = new Replica();
+        host.serve(id, replica, ResultCodec.TEXT, query -> bytes(answer));
+        return replica;
+    }
+
+    private static List<Thread> networkThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("jangada-remote-(client|server).*"))
+                .toList();
+    }
+
+    @Test
+    void allGroupsShareOneConnectionAndItsThreads() throws Exception {
+        RemoteServer host = host();
+        RemoteHosts<String> hosts = group.own(clientOf(host.address()).connectToHosts());
+        List<GroupId> ids = IntStream.range(0, 200).mapToObj(GroupId::new).toList();
+        int threads = networkThreads().size();
+        ids.forEach(id -> serve(host, id, "group " + id));
+        List<CompletableFuture<String>> results =
+                ids.stream().map(id -> hosts.group(id).propose(bytes("a"))).toList();
+        assertThat(results.stream().map(CompletableFuture::join).distinct()).hasSize(200);
+        assertThat(ids).allSatisfy(id -> assertThat(read(hosts.group(id), "")).isEqualTo("group " + id));
+        assertThat(host.connections()).isOne();
+        // Tests that run in parallel start a few threads too.
+        assertThat(networkThreads()).hasSizeLessThan(threads + 50);
+        hosts.close();
+        group.cluster.verify(machine -> assertThat(machine.sessionCount()).isLessThan(200));
+    }
+
+    @Test
+    void aClientFollowsAGroupThatStartsMovesAndReturns() throws Exception {
+        RemoteServer first = host();
+        RemoteServer second = host();
+        RemoteClient<String> client = group.own(
+                        clientOf(first.address(), second.address()).connectToHosts())
+                .group(SEVEN);
+        assertThat(failure(client.propose(bytes("x"), Duration.ofMillis(200)))).hasMessageContaining("had no effect");
+        CompletableFuture<String> early = client.propose(bytes("a"));
+        Replica replica = serve(first, SEVEN, "first");
+        assertThat(early.join()).isEqualTo("1");
+        replica.close();
+        replica = serve(second, SEVEN, "second");
+        assertThat(read(client, "")).isEqualTo("second");
+        replica.close();
+        serve(first, SEVEN, "first again");
+        assertThat(read(client, "")).isEqualTo("first again");
+        assertThat(client.propose(bytes("b")).join()).isEqualTo("2");
+    }
+
+    @Test
+    void aClientFollowsAGroupToAnAdvertisedHost() throws Exception {
+        RemoteServer unlisted = host();
+        RemoteServer listed = group.own(RemoteServer.forHost()
+                .limits(LIMITS)
+                .advertise((id, member) -> address(unlisted.address()))
+                .start("127.0.0.1:0"));
+        Replica replica = serve(listed, SEVEN, "listed");
+        RemoteClient<String> client =
+                group.own(clientOf(listed.address()).connectToHosts()).group(SEVEN);
+        assertThat(read(client, "")).isEqualTo("listed");
+        replica.close();
+        serve(unlisted, SEVEN, "unlisted");
+        assertThat(read(client, "")).isEqualTo("unlisted");
+    }
+
+    @Test
+    void aGroupThatDoesNotAnswerLeavesTheConnectionToOthers() throws Exception {
+        // A connection has memory for 24 requests.
+        RemoteServer host = group.own(
+                RemoteServer.forHost().limits(LIMITS.withBytes(1_000, 400_000)).start("127.0.0.1:0"));
+        Replica slow = serve(host, SEVEN, "slow");
+        slow.gate = new CompletableFuture<>();
+        serve(host, EIGHT, "fast");
+        RemoteHosts<String> hosts = group.own(clientOf(host.address()).connectToHosts());
+        List<CompletableFuture<byte[]>> waiting = Stream.generate(
+                        () -> hosts.group(SEVEN).read(bytes("")))
+                .limit(PATIENT.maxInFlight())
+                .toList();
+        slow.arrivedReads.acquire(9);
+        for (int i = 1; i <= 50; i++) {
+            assertThat(hosts.group(EIGHT).propose(bytes("a")).join()).isEqualTo(Integer.toString(i));
+        }
+        assertThat(slow.arrivedReads.availablePermits()).isZero();
+        slow.gate.complete(true);
+        assertThat(waiting).allSatisfy(result -> assertThat(text(result.join())).isEqualTo("slow"));
+    }
+
+    @Test
+    void closingOneGroupKeepsTheOthers() throws Exception {
+        RemoteServer host = host();
+        Replica replica = serve(host, SEVEN, "seven");
+        serve(host, EIGHT, "eight");
+        RemoteHosts<String> hosts = group.own(clientOf(host.address()).connectToHosts());
+        RemoteClient<String> closed = hosts.group(SEVEN);
+        assertThat(hosts.group(SEVEN)).isSameAs(closed);
+        closed.propose(bytes("a")).join();
+        closed.close();
+        assertThat(failure(closed.propose(bytes("b")))).isInstanceOf(NodeClosedException.class);
+        assertThat(read(hosts.group(EIGHT), "")).isEqualTo("eight");
+        assertThat(hosts.group(SEVEN).propose(bytes("c")).join()).isEqualTo("2");
+        hosts.close();
+        assertThatThrownBy(() -> hosts.group(SEVEN)).hasMessageContaining("closed");
+        host.close();
+        assertThat(replica.listeners).isEmpty();
+    }
+
+    @Test
+    void aClientOfVersion1ReachesAGroupByItsName() throws Exception {
+        RemoteServer first = host();
+        RemoteServer second = host();
+        GroupId id = new GroupId(0x1f);
+        Replica replica = serve(first, id, "first");
+        serve(second, SEVEN, "other group");
+        RemoteClient<String> client = group.own(
+                clientOf(first.address(), second.address()).group("default.1f").connect());
+        assertThat(client.leader()).isEqualTo(NodeId.of(1));
+        assertThat(read(client, "")).isEqualTo("first");
+        replica.close();
+        serve(second, id, "second");
+        assertThat(read(client, "")).isEqualTo("second");
+    }
+
+    @Test
+    void framesOfTheOtherVersionAndRequestsWithoutAGroupEndTheConnection() throws Exception {
+        assertThat(group.own(new RawClient(group.serve(1))).greet().ask(new FrameBody.Select(SEVEN)))
+                .isNull();
+        RawClient client = group.own(new RawClient(host().address()));
+        assertThat(client.ask(new FrameBody.Hello(1, 9, "default"))).asString().contains("version=2");
+        assertThat(client.ask(new FrameBody.Query(ReadLevel.LOCAL, new Payload(bytes("")))))
+                .isNull();
+    }
+
+    @Test
+    void mistakesAreExplained() throws Exception {
+        RemoteServer host = host();
+        RemoteServer single = group.own(group.serverOf(1).start("127.0.0.1:0"));
+        serve(host, SEVEN, "");
+        assertThatThrownBy(() -> serve(host, SEVEN, "")).hasMessageContaining("Close that node first");
+        assertThatThrownBy(() -> serve(single, SEVEN, "")).hasMessageContaining("RemoteServer.forHost");
+        assertThatThrownBy(() -> RemoteServer.forHost().queries(query -> query)).hasMessageContaining("serve");
+        assertThatThrownBy(clientOf(single.address())::connectToHosts).hasMessageContaining("RemoteServer.forHost");
+        assertThatThrownBy(clientOf(host.address())::connect).hasMessageContaining("connectToHosts");
+        assertThatThrownBy(clientOf(host.address()).group("other")::connectToHosts)
+                .hasMessageContainingAll("\"other\"", "\"default\"");
+        RemoteHosts<String> hosts = group.own(clientOf(host.address()).connectToHosts());
+        assertThat(failure(hosts.group(EIGHT).read(ReadLevel.LOCAL, bytes(""), Duration.ofSeconds(1))))
+                .hasMessageContaining("No connected host runs group 8");
+    }
+}
