@@ -29,6 +29,9 @@ public final class HostBuilder {
 
     private WorkerPool.Sizes threads =
             new WorkerPool.Sizes(Math.max(2, Runtime.getRuntime().availableProcessors()), 8, 4);
+    /** 0 for the default. */
+    private long memoryBytes;
+
     private @Nullable HostFolder folder;
     private @Nullable HostEnvironment customEnvironment;
 
@@ -106,6 +109,20 @@ public final class HostBuilder {
         return this;
     }
 
+    /**
+     * Limits the memory for the requests, messages and entries of all groups together. The default is a quarter of the
+     * heap. A group that has its share rejects requests with an {@link io.jangada.api.error.OverloadedException}.
+     *
+     * @param bytes at least 8 times the largest command
+     */
+    public HostBuilder memoryLimit(long bytes) {
+        if (bytes < 1) {
+            throw new IllegalArgumentException("memoryLimit is " + bytes + "; it must be positive");
+        }
+        memoryBytes = bytes;
+        return this;
+    }
+
     /** Sets the default of each group for {@link Jangada#clockDriftPercent}, from 0 to 50. The default is 10. */
     public HostBuilder clockDriftPercent(int percent) {
         defaults.options = defaults.options.withClockDriftPercent(percent);
@@ -141,6 +158,7 @@ public final class HostBuilder {
      */
     public RaftHost start() throws IOException {
         NodeId self = endpoint.self();
+        long memory = checkedMemoryBytes();
         HostEnvironment environment = customEnvironment == null ? systemEnvironment(self) : customEnvironment;
         Resources opened = new Resources();
         opened.add(environment::close);
@@ -156,6 +174,7 @@ public final class HostBuilder {
             opened.add(transport::close);
             SharedTransport shared = environment.share(self, transport, defaults.timing);
             opened.add(shared::close);
+            shared.limitMemory(memory);
             return new RaftHost(
                     new HostParts(
                             endpoint.cluster,
@@ -175,6 +194,17 @@ public final class HostBuilder {
             opened.closeAfter(e);
             throw e;
         }
+    }
+
+    private long checkedMemoryBytes() {
+        long least = 8L * defaults.limits.maxCommandBytes();
+        if (memoryBytes != 0 && memoryBytes < least) {
+            throw new IllegalStateException("memoryLimit is " + memoryBytes + ", but 8 of the largest commands need "
+                    + least + " bytes. Raise it, or lower maxCommandBytes");
+        }
+        return memoryBytes != 0
+                ? memoryBytes
+                : Math.max(least, Runtime.getRuntime().maxMemory() / 4);
     }
 
     private HostEnvironment systemEnvironment(NodeId self) {

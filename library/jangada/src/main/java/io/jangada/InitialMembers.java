@@ -1,5 +1,7 @@
 package io.jangada;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.MemberInfo;
@@ -54,7 +56,7 @@ final class InitialMembers {
         Membership stored = file != null && exists ? file.read() : null;
         if (folder != null && exists && stored == null) {
             LOG.warn(
-                    "The file {} in {} is damaged. The node uses the members in its log or its settings",
+                    inGroup("The file {} in {} is damaged. The node uses the members in its log or its settings"),
                     MembersFile.NAME,
                     folder.location());
         }

@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
@@ -21,6 +22,7 @@ final class NodeStart {
         Resources onFailure = new Resources();
         onFailure.add(files);
         onFailure.add(services);
+        GroupScope scope = GroupScope.enter(site instanceof HostSite ? owner.group() : null);
         try {
             StoreSettings.Stores opened = stores.open(owner, stateMachine::lastApplied, files);
             InitialMembers members = new InitialMembers(settings, opened, site);
@@ -53,6 +55,8 @@ final class NodeStart {
         } catch (Throwable e) {
             onFailure.closeAfter(e);
             throw e;
+        } finally {
+            scope.close();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.jangada;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
@@ -124,6 +125,15 @@ public final class RaftHost implements AutoCloseable {
     /** Returns the groups that have data on this host, running or not, ordered by id. Start them after a restart. */
     public List<GroupId> groups() {
         return parts.catalog().groups();
+    }
+
+    /** Returns the numbers of groups, the memory and the traffic of this host. It visits each running group once. */
+    public HostStatus status() {
+        List<RunningNode<?>> running;
+        synchronized (this) {
+            running = List.copyOf(nodes.values());
+        }
+        return HostCensus.of(parts, running);
     }
 
     /** Returns the node of a group, or empty if it is not started or is closed. */

@@ -86,7 +86,7 @@ final class TaggedRegistry {
         gauge(name, "seconds", more, description, value);
     }
 
-    private void gauge(String name, String unit, Tags more, String description, Supplier<Number> value) {
+    void gauge(String name, String unit, Tags more, String description, Supplier<Number> value) {
         keep(Gauge.builder(name, value)
                 .baseUnit(unit.isEmpty() ? null : unit)
                 .description(description)

@@ -91,6 +91,16 @@ public final class Raft {
         roles.log().release(Math.min(index, roles.replicatedIndex()));
     }
 
+    /** Returns the weight of the entries in memory. */
+    public long bytesInMemory() {
+        return roles.log().bytesInMemory();
+    }
+
+    /** Removes all durable entries from memory. They are then read from the disk, as after a restart. */
+    public void releaseDurableEntries() {
+        roles.log().releaseDurable();
+    }
+
     /** Returns how many messages were ignored because they were for another node or not from a member of the group. */
     public long ignoredMessages() {
         return roles.ignoredMessages();

@@ -11,6 +11,7 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
+import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
@@ -99,13 +100,14 @@ public final class LocalNode<R> implements CommandIntake<R> {
     private final NodeLifecycle<R> lifecycle;
     private final InboxWriter<R> writer;
     private final LeaderExit exit;
-    private final CallbackExecutor callbacks = new CallbackExecutor();
+    private final CallbackExecutor callbacks;
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
         NodeConfig initial = given.withRaft(given.raft().withFreesSpace(stateMachine::freesSpace));
         GroupTransport host = ports.transport() instanceof GroupTransport shared ? shared : null;
         this.clock = ports.clock();
-        this.inbox = new Inbox<>(initial.inboxCapacity(), host != null);
+        this.callbacks = new CallbackExecutor(host == null ? null : initial.group());
+        this.inbox = new Inbox<>(initial.inboxCapacity(), host == null ? null : host.memory());
         this.config = new CurrentConfig(initial, host != null, inbox::reconfigured);
         this.observers = new Observers(callbacks);
         this.meters = new Meters(clock);
@@ -317,11 +319,11 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public CompletableFuture<SnapshotMeta> takeSnapshot() {
         if (lifecycle.isClosed()) {
-            return CompletableFuture.failedFuture(RequestErrors.closed());
+            return writer.failed(RequestErrors.closed());
         }
         Failure failure = loop.failure();
         if (failure != null) {
-            return CompletableFuture.failedFuture(failure.toException());
+            return writer.failed(failure.toException());
         }
         CompletableFuture<SnapshotMeta> taken = applier.takeSnapshot(callbacks);
         lifecycle.requestQueued();
@@ -367,7 +369,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     @Override
     public void reconfigure(UnaryOperator<RuntimeSettings> change) {
-        config.change(requireNonNull(change, "change"));
+        requireNonNull(change, "change");
+        GroupScope.run(callbacks.group(), () -> config.change(change));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada.node;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.HostStatus;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
@@ -79,6 +80,21 @@ public final class SharedTransport implements AutoCloseable {
             throw new IllegalArgumentException("Group 0 is reserved for the heartbeats of hosts. Use another id");
         }
         return new GroupTransport(group, transport, groups, heartbeats, members);
+    }
+
+    /** Limits the memory for the requests, messages and entries of all groups. There is no limit by default. */
+    public void limitMemory(long bytes) {
+        groups.memory().limitTo(bytes);
+    }
+
+    /** Returns the memory that the groups hold. */
+    public HostStatus.Memory memory() {
+        return groups.memory().status();
+    }
+
+    /** Returns the number of groups that run no timers. */
+    public int idleGroups() {
+        return groups.idleGroups();
     }
 
     /** Stops the heartbeats. */

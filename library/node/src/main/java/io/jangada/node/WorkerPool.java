@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 /**
  * Threads that the nodes of several groups share in one process.
  *
- * <p>There are four kinds of threads, so that slow work does not block urgent work: for the protocol; for logs; for
- * snapshots and for reads for followers that lag behind; and for state machines and listeners. The pool adds threads of
- * the last kind while user code blocks them.
+ * <p>There are five kinds of threads, so that slow work does not block urgent work: for the protocol; for logs; for
+ * writing snapshots; for the catch-up of followers; and for state machines and listeners. The pool adds threads of the
+ * last three kinds while tasks wait and none completes, so slow groups do not stop the others.
  *
  * <p>Thread-safe. Close the pool after its nodes.
  */
@@ -21,7 +21,7 @@ public final class WorkerPool implements AutoCloseable {
      *
      * @param loops the threads for the protocol
      * @param disks the threads for the logs. Each sync blocks one of them. The state machines get as many.
-     * @param slow the threads for snapshots and for reads for followers that lag behind
+     * @param slow the threads that write snapshots. The catch-up of followers gets as many.
      */
     public record Sizes(int loops, int disks, int slow) {
         public Sizes {

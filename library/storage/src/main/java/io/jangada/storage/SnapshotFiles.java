@@ -1,5 +1,7 @@
 package io.jangada.storage;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.SnapshotStore;
@@ -198,7 +200,7 @@ public final class SnapshotFiles implements SnapshotStore {
             manifest = parts.store(files, identities, options.chunkBytes(), newBytes::addAndGet);
             stored = writeManifest(expected, manifest);
             LOG.info(
-                    "snapshot of index {}: {} files, {} of {} bytes are new",
+                    inGroup("snapshot of index {}: {} files, {} of {} bytes are new"),
                     expected.index(),
                     files.size(),
                     newBytes.get(),
@@ -278,7 +280,10 @@ public final class SnapshotFiles implements SnapshotStore {
             }
         } catch (IOException e) {
             LOG.warn(
-                    "cannot delete the old snapshots {} in {}; the next start deletes them", names, disk.location(), e);
+                    inGroup("cannot delete the old snapshots {} in {}; the next start deletes them"),
+                    names,
+                    disk.location(),
+                    e);
         }
     }
 
@@ -377,7 +382,7 @@ public final class SnapshotFiles implements SnapshotStore {
 
     private Staged reject(String why, IncomingSnapshot rejected) throws IOException {
         LOG.warn(
-                "rejected the received snapshot of index {}: {}",
+                inGroup("rejected the received snapshot of index {}: {}"),
                 rejected.meta().index(),
                 why);
         abandon();

@@ -1,5 +1,7 @@
 package io.jangada.api.error;
 
+import io.jangada.api.GroupId;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,8 @@ public abstract sealed class RaftException extends RuntimeException
     private static final long serialVersionUID = 1L;
 
     private final boolean safeToRetry;
+    /** The value of the group; 0 if there is none, because no node of a host has that id. */
+    private volatile long group;
 
     RaftException(String message, boolean safeToRetry) {
         this(message, safeToRetry, null);
@@ -53,5 +57,22 @@ public abstract sealed class RaftException extends RuntimeException
     /** Returns whether it is certain that the request had no effect and will never have one. */
     public boolean hadNoEffect() {
         return safeToRetry;
+    }
+
+    /** Returns the group of the request, if its node runs on a host. The message then starts with that group. */
+    public final Optional<GroupId> group() {
+        return group == 0 ? Optional.empty() : Optional.of(new GroupId(group));
+    }
+
+    /** Sets the {@link #group}, unless it is set already. Nodes and clients call this before they fail a request. */
+    public final void initGroup(GroupId id) {
+        if (group == 0) {
+            group = id.value();
+        }
+    }
+
+    @Override
+    public @Nullable String getMessage() {
+        return group == 0 ? super.getMessage() : "group " + new GroupId(group) + ": " + super.getMessage();
     }
 }

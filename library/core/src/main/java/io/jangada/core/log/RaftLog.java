@@ -285,6 +285,15 @@ public final class RaftLog {
         tail.evictUpTo(Math.min(index, applicableIndex()), MIN_TAIL_BYTES);
     }
 
+    /** Removes all durable entries from memory. */
+    public void releaseDurable() {
+        tail.evictUpTo(persistedIndex, -1);
+    }
+
+    public long bytesInMemory() {
+        return tail.weight();
+    }
+
     private void evict() {
         tail.evictUpTo(applicableIndex(), maxTailBytes);
     }

@@ -17,12 +17,12 @@ import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestErrors;
+import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class Applier<R> implements Worker {
     private static final int BATCH_ENTRIES = 1024;
     private static final int READ_BYTES = 1 << 20;
+    private static final long MAX_QUEUED_BYTES = 32 << 20;
 
     private final MachineCalls<R> machine;
     private final LocalNode.Ports ports;
@@ -106,6 +107,11 @@ public final class Applier<R> implements Worker {
         return entryBytes.get();
     }
 
+    /** Returns whether committed entries should wait on the disk instead of in memory. Thread-safe. */
+    public boolean isMemoryShort() {
+        return entryBytes() > MAX_QUEUED_BYTES || inbox.memory().isTight();
+    }
+
     /** Returns the number of reads that are queued or wait for their index. Thread-safe. */
     public int waitingReads() {
         return requests.readCount();
@@ -126,10 +132,15 @@ public final class Applier<R> implements Worker {
      *
      * @param callbacks runs the callbacks of the returned future
      */
-    public CompletableFuture<SnapshotMeta> takeSnapshot(Executor callbacks) {
+    public CompletableFuture<SnapshotMeta> takeSnapshot(CallbackExecutor callbacks) {
         CompletableFuture<SnapshotMeta> taken = trigger.request(callbacks);
         wake();
         return taken;
+    }
+
+    /** Requests a snapshot. The callbacks of the future run on a thread of a worker. Thread-safe. */
+    public CompletableFuture<SnapshotMeta> takeSnapshot() {
+        return takeSnapshot(new CallbackExecutor(null));
     }
 
     /** Changes the policy for snapshots. Thread-safe. */
@@ -224,6 +235,7 @@ public final class Applier<R> implements Worker {
                 runTrial();
             }
             endBatch();
+            inbox.memory().update();
             if (restorer.isTentative()) {
                 return requests.failOverdueReads(restorer.deadlineNanos());
             }

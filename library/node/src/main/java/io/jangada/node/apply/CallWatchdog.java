@@ -1,5 +1,7 @@
 package io.jangada.node.apply;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.NodeId;
 import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.RequestErrors;
@@ -107,8 +109,9 @@ public final class CallWatchdog {
             return; // Restoring a large state takes long.
         }
         LOG.warn(
-                "node {}: {} has not returned for {} s. Until it returns, {}. User code must not wait there, least of"
-                        + " all for this node; move the waiting to another thread. Stack of thread {}:{}",
+                inGroup("node {}: {} has not returned for {} s. Until it returns, {}. User code must not"
+                        + " wait there, least of all for this node; move the waiting to another thread."
+                        + " Stack of thread {}:{}"),
                 self,
                 call.what(),
                 TimeUnit.NANOSECONDS.toSeconds(durationNanos),

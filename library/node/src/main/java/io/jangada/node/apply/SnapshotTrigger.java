@@ -18,10 +18,10 @@ import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RequestFuture;
+import io.jangada.node.thread.CallbackExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ public final class SnapshotTrigger {
     }
 
     /** Requests a snapshot. All requests that arrive before it is begun share it. Thread-safe. */
-    RequestFuture<SnapshotMeta> request(Executor callbacks) {
+    RequestFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
         RequestFuture<SnapshotMeta> future = new RequestFuture<>();
         future.attach(callbacks, null);
         synchronized (lock) {

@@ -1,5 +1,7 @@
 package io.jangada.node.apply;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.DamagedStateException;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
@@ -85,7 +87,7 @@ public record StartState(
         } catch (DamagedStateException e) {
             throw new UncheckedIOException(e);
         } catch (IOException e) {
-            LOG.warn("cannot compare the files of the state machine with those of a damaged snapshot", e);
+            LOG.warn(inGroup("cannot compare the files of the state machine with those of a damaged snapshot"), e);
         }
     }
 
@@ -106,14 +108,14 @@ public record StartState(
         try (StateSnapshot state = held.get()) {
             SnapshotMeta taken = store.take(lastApplied, termAt(log, lastApplied), membership, state);
             LOG.warn(
-                    "the snapshot before the log is damaged. A new one of entry {} was taken from what the state"
-                            + " machine has kept",
+                    inGroup("the snapshot before the log is damaged. A new one of entry {} was taken"
+                            + " from what the state machine has kept"),
                     lastApplied);
             return Optional.of(taken);
         } catch (IOException e) {
             LOG.warn(
-                    "the snapshot before the log is damaged, and no new one could be taken from the state machine. A"
-                            + " leader has to send one",
+                    inGroup("the snapshot before the log is damaged, and no new one could be taken from"
+                            + " the state machine. A leader has to send one"),
                     e);
             return Optional.empty();
         }

@@ -1,5 +1,7 @@
 package io.jangada.node.apply;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.StateMachine;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.spi.SnapshotStore;
@@ -72,7 +74,10 @@ public final class StateRestorer {
             return applied;
         }
         SnapshotMeta wayBack = wayBackAfterCrash(ports.snapshots());
-        LOG.info("the state at index {} is replaced by the snapshot at index {}", applied.index(), wayBack.index());
+        LOG.info(
+                inGroup("the state at index {} is replaced by the snapshot at index {}"),
+                applied.index(),
+                wayBack.index());
         return new LogPosition(0, 0);
     }
 
@@ -129,7 +134,7 @@ public final class StateRestorer {
             backup.requireComplete(entry);
             restore(backup, entry.index(), entry.term());
             tentative = false;
-            LOG.info("replaced the state by a backup at index {}", entry.index());
+            LOG.info(inGroup("replaced the state by a backup at index {}"), entry.index());
         } else if (tentative) {
             undo(backup);
         }

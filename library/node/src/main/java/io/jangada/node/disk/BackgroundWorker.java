@@ -1,5 +1,7 @@
 package io.jangada.node.disk;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.NodeEvent;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
@@ -76,7 +78,7 @@ public final class BackgroundWorker implements Worker {
                 entries = storage.read(read.request().fromIndex(), read.toIndex(), read.maxBytes());
             } catch (IOException | RuntimeException e) {
                 LOG.warn(
-                        "cannot read entry {} for node {}, whose log lacks it",
+                        inGroup("cannot read entry {} for node {}, whose log lacks it"),
                         read.request().fromIndex(),
                         read.request().from(),
                         e);
@@ -99,7 +101,7 @@ public final class BackgroundWorker implements Worker {
                         request.peer().value(), sentBytes, request.snapshot().sizeBytes()));
             } catch (IOException | RuntimeException e) {
                 LOG.warn(
-                        "cannot read the snapshot at index {} for node {} from offset {}; taking a new one",
+                        inGroup("cannot read the snapshot at index {} for node {} from offset {}; taking a new one"),
                         request.snapshot().index(),
                         request.peer(),
                         request.offset(),
@@ -114,14 +116,16 @@ public final class BackgroundWorker implements Worker {
 
     /** Stores a piece of a snapshot from a leader. The pieces are stored in order of arrival. */
     public void stageChunk(SnapshotRequest piece, boolean witness) {
+        inbox.memory().hold(piece);
         submit(() -> {
             SnapshotStore.Staged staged;
             try {
                 staged = witness ? WitnessSnapshots.stage(snapshots, piece) : snapshots.stage(piece);
             } catch (IOException | RuntimeException e) {
-                LOG.warn("cannot store a piece of a snapshot from node {}: {}", piece.from(), piece, e);
+                LOG.warn(inGroup("cannot store a piece of a snapshot from node {}: {}"), piece.from(), piece, e);
                 staged = new SnapshotStore.Staged(SnapshotOutcome.REJECTED, 0);
             }
+            inbox.memory().release(piece);
             reportStaged(piece, staged);
             inbox.event(new Event.ChunkStaged(piece, staged.outcome(), staged.nextOffset()));
         });

@@ -1,5 +1,7 @@
 package io.jangada.node.disk;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.StorageSpace;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
@@ -93,7 +95,7 @@ public final class Journal implements Worker {
         try {
             checkpoints.writeAndSync(committed, 0);
         } catch (IOException | RuntimeException e) {
-            LOG.warn("cannot write the last checkpoint of the log. No entry is lost; check the disk", e);
+            LOG.warn(inGroup("cannot write the last checkpoint of the log. No entry is lost; check the disk"), e);
         }
     }
 

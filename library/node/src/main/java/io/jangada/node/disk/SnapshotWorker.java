@@ -1,5 +1,7 @@
 package io.jangada.node.disk;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.NodeEvent;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
@@ -91,7 +93,7 @@ public final class SnapshotWorker implements Worker {
                 try (StateSnapshot state = new AbandonableState(current.state())) {
                     taken = store.take(current.index(), current.term(), current.membership(), state);
                 }
-                LOG.info("took a snapshot at index {} of {} bytes", taken.index(), taken.sizeBytes());
+                LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
                 inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
                 long nanos = System.nanoTime() - startNanos;
                 observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
@@ -99,10 +101,11 @@ public final class SnapshotWorker implements Worker {
                 current.requests().forEach(future -> future.succeed(taken));
             } catch (IOException | RuntimeException | Error e) {
                 if (abandoned) {
-                    LOG.info("stopped the snapshot at index {}: {}", current.index(), e.getMessage());
+                    LOG.info(inGroup("stopped the snapshot at index {}: {}"), current.index(), e.getMessage());
                 } else {
                     LOG.warn(
-                            "could not take a snapshot at index {}; the log keeps its entries until one succeeds",
+                            inGroup("could not take a snapshot at index {}; the log keeps its entries"
+                                    + " until one succeeds"),
                             current.index(),
                             e);
                     observers.publish(new NodeEvent.SnapshotFailed(current.index(), NodeId.NONE, String.valueOf(e)));
@@ -135,7 +138,7 @@ public final class SnapshotWorker implements Worker {
             try {
                 left.state().close();
             } catch (RuntimeException e) {
-                LOG.warn("closing the state of a snapshot that was not written failed", e);
+                LOG.warn(inGroup("closing the state of a snapshot that was not written failed"), e);
             }
         }
     }

@@ -14,6 +14,7 @@ import io.jangada.node.disk.Journal;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
+import io.jangada.node.memory.HostMemory;
 import io.jangada.node.request.Inbox;
 import java.util.Set;
 
@@ -35,6 +36,10 @@ public final class GroupTransport implements Transport {
         this.groups = groups;
         this.members = members;
         this.contacts = new GroupContacts(id, groups, heartbeats);
+    }
+
+    public HostMemory memory() {
+        return groups.memory();
     }
 
     /** Returns the timers for the event loop of this group. */

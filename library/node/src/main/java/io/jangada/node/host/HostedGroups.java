@@ -3,6 +3,7 @@ package io.jangada.node.host;
 import io.jangada.api.GroupId;
 import io.jangada.core.message.GroupRow;
 import io.jangada.node.Worker;
+import io.jangada.node.memory.HostMemory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,11 +21,21 @@ public final class HostedGroups implements Worker {
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
+    private final HostMemory memory = new HostMemory();
     private volatile long nextNanos;
     private long passes;
 
     public HostedGroups(long nowNanos) {
         nextNanos = nowNanos;
+    }
+
+    public HostMemory memory() {
+        return memory;
+    }
+
+    /** Returns the number of groups that run no timers. */
+    public int idleGroups() {
+        return (int) loops.values().stream().filter(HostedLoop::isIdle).count();
     }
 
     void add(GroupId group, HostedLoop loop) {

@@ -31,7 +31,7 @@ final class HostedLoop extends LoopTimers {
     private final LoopMeter meter;
     private final ObjLongConsumer<NodeId> onContact = this::contact;
 
-    private boolean idle;
+    private volatile boolean idle;
     private long turns;
     /** The number of the turn that runs; 0 between turns. */
     private volatile long runningTurn;
@@ -112,6 +112,11 @@ final class HostedLoop extends LoopTimers {
         return contacts.row();
     }
 
+    /** Thread-safe. */
+    boolean isIdle() {
+        return idle && row() != null;
+    }
+
     /** Makes the loop run a turn. Thread-safe. */
     void wake() {
         inbox.wake();
@@ -131,7 +136,7 @@ final class HostedLoop extends LoopTimers {
             // Otherwise the heartbeats of the host would keep a leader that does no work.
             contacts.withdraw();
         }
-        if (blocked || hasCalls()) {
+        if (blocked || hasCalls() || inbox.memory().needsTurn()) {
             wake();
         }
     }

@@ -4,6 +4,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.config.Limits;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenProposals;
 
@@ -44,6 +45,12 @@ public final class CommandAdmission {
         this.applier = applier;
         this.clock = clock;
         this.rejectedAtNanos = clock.nanoTime() - OVERLOAD_NANOS;
+        inbox.memory().measureWith(this::queuedBytes);
+    }
+
+    private long queuedBytes() {
+        long requests = (long) open.size() + applier.waitingReads();
+        return inbox.requestBytes() + open.weight() + applier.entryBytes() + requests * GroupMemory.REQUEST_BYTES;
     }
 
     /** Returns whether the next command must be rejected, and records it if so. */

@@ -1,5 +1,6 @@
 package io.jangada.node.loop;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.RuntimeSettings;
@@ -62,8 +63,9 @@ public final class CurrentConfig {
             return;
         }
         if (hosted && !next.timing().equals(raft().timing())) {
-            throw new IllegalArgumentException("Cannot change the timing of one group: all groups of a host share"
-                    + " their heartbeats. Restart the hosts with another timing");
+            throw new IllegalArgumentException(
+                    inGroup("Cannot change the timing of one group: all groups of a host share"
+                            + " their heartbeats. Restart the hosts with another timing"));
         }
         NodeConfig changed = new NodeConfig(
                 raft().reconfigured(next.timing(), next.snapshotLimits()),
@@ -75,21 +77,24 @@ public final class CurrentConfig {
         requireStableLeader(raft().timing(), next.timing());
         requireStableLeader(next.timing(), raft().timing());
         if (next.snapshotLimits().maxChunkBytes() > maxChunkBytes) {
-            throw new IllegalArgumentException("Cannot raise maxChunkBytes above " + maxChunkBytes
-                    + ": the connections were sized for this value. Restart all nodes with the new one");
+            throw new IllegalArgumentException(inGroup("Cannot raise maxChunkBytes above " + maxChunkBytes
+                    + ": the connections were sized for this value. Restart all nodes with the new one"));
         }
         config = changed;
         listener.accept(changed);
-        LOG.info("node {} now has {}", raft().self(), SafeText.escape(next));
+        LOG.info(inGroup("node {} now has {}"), raft().self(), SafeText.escape(next));
     }
 
     /** Checks that two timings fit together, because the nodes of a group change one after the other. */
     private static void requireStableLeader(Timing leader, Timing follower) {
         if (follower.electionTimeoutMinNanos() / 2 < leader.heartbeatIntervalNanos()) {
-            throw new IllegalArgumentException("Cannot change the timing in one step: a follower with an election"
-                    + " timeout of " + follower.electionTimeoutMinNanos() / 1e6 + " ms would depose a leader with a"
-                    + " heartbeat interval of " + leader.heartbeatIntervalNanos() / 1e6 + " ms. First give all nodes"
-                    + " the shorter heartbeat interval with the longer election timeouts");
+            throw new IllegalArgumentException(
+                    inGroup("Cannot change the timing in one step: a follower with an election"
+                            + " timeout of " + follower.electionTimeoutMinNanos() / 1e6
+                            + " ms would depose a leader with a"
+                            + " heartbeat interval of " + leader.heartbeatIntervalNanos() / 1e6
+                            + " ms. First give all nodes"
+                            + " the shorter heartbeat interval with the longer election timeouts"));
         }
     }
 }

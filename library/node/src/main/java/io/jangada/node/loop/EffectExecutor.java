@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
@@ -26,7 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class EffectExecutor<R> {
     private static final Logger LOG = LoggerFactory.getLogger(EffectExecutor.class);
     private static final long APPLY_BYTES = 4 << 20;
-    private static final long MAX_QUEUED_BYTES = 32 << 20;
     private static final long MAX_QUEUED_ENTRIES = 10_000;
 
     private final GroupId group;
@@ -106,7 +107,7 @@ public final class EffectExecutor<R> {
         passToBackground(effects);
         answerRequests(effects, nowNanos);
         for (String warning : effects.warnings()) {
-            LOG.warn("node {}: {}", raft.status().self(), warning);
+            LOG.warn(inGroup("node {}: {}"), raft.status().self(), warning);
         }
         if (effects.membership() != null || (identityIsUncommitted && effects.applyTo() > 0)) {
             connectToMembers();
@@ -190,7 +191,7 @@ public final class EffectExecutor<R> {
         stages.committed(proposals);
         // If the state machine lags far behind, it reads the entries from the disk, so that they do not fill the
         // memory.
-        boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || applier.entryBytes() > MAX_QUEUED_BYTES;
+        boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || applier.isMemoryShort();
         List<Entry> entries = lagging ? List.of() : raft.entries(passedToApplier + 1, toIndex, APPLY_BYTES);
         applier.commit(toIndex, entries, proposals);
         raft.entriesTaken(toIndex);

@@ -1,11 +1,15 @@
 package io.jangada.node.loop;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.ResultAt;
 import io.jangada.api.error.OverloadedException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.LogPosition;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.GroupOperation;
@@ -14,11 +18,11 @@ import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
+import io.jangada.node.thread.CallbackExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +40,7 @@ public final class InboxWriter<R> {
     private final NodeLoop<R> loop;
     private final Applier<R> applier;
     private final NodeLifecycle<R> lifecycle;
-    private final Executor callbacks;
+    private final CallbackExecutor callbacks;
     private final AppendListeners appendListeners;
     private final Clock clock;
 
@@ -47,7 +51,7 @@ public final class InboxWriter<R> {
             NodeLoop<R> loop,
             Applier<R> applier,
             NodeLifecycle<R> lifecycle,
-            Executor callbacks,
+            CallbackExecutor callbacks,
             AppendListeners appendListeners,
             Clock clock) {
         this.config = config;
@@ -64,17 +68,20 @@ public final class InboxWriter<R> {
     /** Queues a copy of a command. */
     public CompletableFuture<R> propose(
             byte[] command, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
-        return isRejected(command) ? rejection(command) : submit(command.clone(), appended, timeout).future;
+        RaftException why = rejection(command);
+        return why != null ? failed(why) : submit(command.clone(), appended, timeout).future;
     }
 
     /** Queues a command whose array becomes part of this node's log. Do not modify the array after this call. */
     public CompletableFuture<R> proposeOwned(byte[] command, Duration timeout) {
-        return isRejected(command) ? rejection(command) : submit(command, null, timeout).future;
+        RaftException why = rejection(command);
+        return why != null ? failed(why) : submit(command, null, timeout).future;
     }
 
     public CompletableFuture<ResultAt<R>> proposeForPosition(byte[] command) {
-        return isRejected(command)
-                ? rejection(command)
+        RaftException why = rejection(command);
+        return why != null
+                ? failed(why)
                 : submit(command.clone(), null, config.requestTimeout()).resultAt();
     }
 
@@ -82,8 +89,15 @@ public final class InboxWriter<R> {
         return command.length > config.raft().limits().maxCommandBytes();
     }
 
-    private boolean isRejected(byte[] command) {
-        return isTooLarge(command) || isOverloaded();
+    /** Returns the reason why a command is rejected at once, or null. */
+    private @Nullable RaftException rejection(byte[] command) {
+        if (isTooLarge(command)) {
+            return RequestErrors.tooLarge(command, config.raft().limits().maxCommandBytes());
+        }
+        if (isOverloaded()) {
+            return RequestErrors.overloaded();
+        }
+        return lacksMemory(0) ? RequestErrors.noMemory() : null;
     }
 
     private boolean isOverloaded() {
@@ -91,10 +105,19 @@ public final class InboxWriter<R> {
         return lifecycle.isRunning() && loop.failure() == null && admission.rejects();
     }
 
-    private <T> CompletableFuture<T> rejection(byte[] command) {
-        int maxBytes = config.raft().limits().maxCommandBytes();
-        return CompletableFuture.failedFuture(
-                isTooLarge(command) ? RequestErrors.tooLarge(command, maxBytes) : RequestErrors.overloaded());
+    private boolean lacksMemory(long earlierBytes) {
+        return !lifecycle.isClosed()
+                && loop.failure() == null
+                && !inbox.memory().admitsRequest(earlierBytes);
+    }
+
+    /** Returns a future that has failed with this exception, which then names the group. */
+    public <T> CompletableFuture<T> failed(RaftException why) {
+        GroupId group = callbacks.group();
+        if (group != null) {
+            why.initGroup(group);
+        }
+        return CompletableFuture.failedFuture(why);
     }
 
     private Request.Propose<R> submit(
@@ -114,17 +137,27 @@ public final class InboxWriter<R> {
 
     public List<CompletableFuture<R>> proposeAll(List<byte[]> all) {
         if (all.size() > config.inboxCapacity()) {
-            throw new IllegalArgumentException("commands has " + all.size() + " elements; a batch can have at most "
-                    + config.inboxCapacity() + ". Split it");
+            throw new IllegalArgumentException(GroupScope.inGroup(
+                    callbacks.group(),
+                    "commands has " + all.size() + " elements; a batch can have at most " + config.inboxCapacity()
+                            + ". Split it"));
         }
         long nowNanos = clock.nanoTime();
         List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
         List<Request.Propose<R>> batch = new ArrayList<>(all.size());
-        boolean overloaded = isOverloaded();
+        RaftException overload = isOverloaded() ? RequestErrors.overloaded() : null;
+        long bytes = 0;
         for (byte[] command : all) {
-            if (overloaded || isTooLarge(command)) {
-                futures.add(rejection(command));
+            if (overload == null && lacksMemory(bytes)) {
+                overload = RequestErrors.noMemory();
+            }
+            if (isTooLarge(command)) {
+                futures.add(failed(
+                        RequestErrors.tooLarge(command, config.raft().limits().maxCommandBytes())));
+            } else if (overload != null) {
+                futures.add(failed(overload));
             } else {
+                bytes += command.length + GroupMemory.REQUEST_BYTES;
                 Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);
                 futures.add(next.future);
                 batch.add(next);
@@ -136,12 +169,10 @@ public final class InboxWriter<R> {
 
     /** Submits commands through one place in the queue. */
     private void submit(List<Request.Propose<R>> batch) {
-        if (lifecycle.isClosed()) {
-            batch.forEach(command -> command.fail(RequestErrors.closed()));
-            return;
-        }
         batch.forEach(this::attach);
-        if (inbox.offerBatch(batch)) {
+        if (lifecycle.isClosed()) {
+            batch.forEach(command -> command.future.completeExceptionally(RequestErrors.closed()));
+        } else if (inbox.offerBatch(batch)) {
             lifecycle.requestQueued();
         } else {
             batch.forEach(command -> command.future.completeExceptionally(RequestErrors.overloaded()));
@@ -186,12 +217,12 @@ public final class InboxWriter<R> {
 
     /** Submits a request through a queue that returns false if it is full. */
     private void submit(Request request, BooleanSupplier queue) {
-        if (lifecycle.isClosed()) {
-            request.fail(RequestErrors.closed());
-            return;
-        }
         attach(request);
-        if (queue.getAsBoolean()) {
+        if (lifecycle.isClosed()) {
+            request.future().completeExceptionally(RequestErrors.closed());
+        } else if (request instanceof Request.Read<?> && lacksMemory(0)) {
+            request.future().completeExceptionally(RequestErrors.noMemory());
+        } else if (queue.getAsBoolean()) {
             lifecycle.requestQueued();
         } else {
             request.future().completeExceptionally(RequestErrors.overloaded());

@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus.Health;
@@ -138,7 +140,7 @@ public final class LoopReports {
         boolean begins = !rejected && !rejectedBy.isNone();
         rejected = !rejectedBy.isNone();
         if (begins) {
-            LOG.error("{}", RequestErrors.rejected(self, rejectedBy));
+            LOG.error(inGroup("{}"), RequestErrors.rejected(self, rejectedBy));
         }
         return begins;
     }
@@ -153,8 +155,9 @@ public final class LoopReports {
 
     private void reportRemoval(RaftStatus current) {
         LOG.warn(
-                "node {} was removed from its group, and rejects all requests. The last members that it knows are {}."
-                        + " Stop this node; to add the machine again, delete its data folder and give it a new node id",
+                inGroup("node {} was removed from its group, and rejects all requests. The last members"
+                        + " that it knows are {}. Stop this node; to add the machine again, delete its data"
+                        + " folder and give it a new node id"),
                 current.self(),
                 RequestErrors.otherMembers(current));
         observers.publish(new NodeEvent.Removed(current.membership()));

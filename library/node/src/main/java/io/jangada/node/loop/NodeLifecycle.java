@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import io.jangada.api.GroupId;
+import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
@@ -13,6 +15,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.ExecutorRunner;
+import io.jangada.node.thread.GroupWorker;
 import io.jangada.node.thread.SharedThreads;
 import io.jangada.node.thread.WorkerRunner;
 import io.jangada.node.thread.WorkerThread;
@@ -83,7 +86,11 @@ public final class NodeLifecycle<R> {
     }
 
     public void startOn(SharedThreads pool) {
-        start(() -> callbacks.startOn(pool.callbacks()), worker -> pool.runnerFor(worker, kindOf(worker), clock));
+        GroupId group = callbacks.group();
+        start(
+                () -> callbacks.startOn(pool.callbacks()),
+                worker ->
+                        pool.runnerFor(group == null ? worker : new GroupWorker(group, worker), kindOf(worker), clock));
     }
 
     private SharedThreads.Kind kindOf(Worker worker) {
@@ -93,7 +100,10 @@ public final class NodeLifecycle<R> {
         if (worker == applier) {
             return SharedThreads.Kind.USER;
         }
-        return worker == journal ? SharedThreads.Kind.DISK : SharedThreads.Kind.SLOW;
+        if (worker == journal) {
+            return SharedThreads.Kind.DISK;
+        }
+        return worker == background ? SharedThreads.Kind.CATCH_UP : SharedThreads.Kind.SNAPSHOT;
     }
 
     private synchronized void start(Runnable startCallbacks, Function<Worker, WorkerRunner> runnerFor) {
@@ -133,15 +143,16 @@ public final class NodeLifecycle<R> {
     public void close(Duration limit, Runnable whileRunning) {
         // Check this before taking the monitor, because the thread that holds it waits for the threads of the node.
         if (callbacks.isCurrent() || runners.values().stream().anyMatch(WorkerRunner::isCurrent)) {
-            throw new IllegalStateException(
+            throw new IllegalStateException(GroupScope.inGroup(
+                    callbacks.group(),
                     "close() cannot be called in a callback, because it waits for the threads of the"
-                            + " node, and this is one of them; call it on another thread");
+                            + " node, and this is one of them; call it on another thread"));
         }
         long startNanos = System.nanoTime();
         if (isRunning()) {
             whileRunning.run();
         }
-        stop(limit, System.nanoTime() - startNanos);
+        GroupScope.run(callbacks.group(), () -> stop(limit, System.nanoTime() - startNanos));
     }
 
     private synchronized void stop(Duration limit, long usedNanos) {

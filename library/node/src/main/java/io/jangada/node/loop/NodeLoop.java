@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.StorageSpace;
@@ -170,6 +172,7 @@ public final class NodeLoop<R> implements Worker {
             rejectEverything(why);
             return timers.checkCalls(clock.nanoTime());
         }
+        inbox.memory().turnEnded(raft, requests.reads().size());
         long endNanos = clock.nanoTime();
         meter.turnEnded(raftStatus, reports.progress(), nowNanos, endNanos);
         long deadline = Math.min(timers.turnEnded(raftStatus), requests.nextDeadline(endNanos));
@@ -296,7 +299,7 @@ public final class NodeLoop<R> implements Worker {
         status.update(statusOf(Health.RUNNING));
         if (leadershipChanged) {
             LOG.info(
-                    "node {} is {} in term {}, leader {}",
+                    inGroup("node {} is {} in term {}, leader {}"),
                     current.self(),
                     current.role(),
                     current.term(),
@@ -319,7 +322,7 @@ public final class NodeLoop<R> implements Worker {
         failure = new Failure(what, cause);
         status.update(statusOf(Health.FAILED));
         LOG.error(
-                "node {} has FAILED in term {} and takes no further part in its group: {}",
+                inGroup("node {} has FAILED in term {} and takes no further part in its group: {}"),
                 raftStatus.self(),
                 raftStatus.term(),
                 what,
@@ -344,6 +347,7 @@ public final class NodeLoop<R> implements Worker {
 
     private void failRequests(Supplier<RaftException> notSubmitted) {
         timers.stopped();
+        inbox.memory().close();
         requests.failAll(notSubmitted);
         restores.fail(notSubmitted);
         submitter.failAll(notSubmitted);

@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
@@ -107,7 +109,10 @@ final class RestoreSteps {
             failure = e.getCause() == null ? e : e.getCause();
         }
         if (failure != null) {
-            LOG.warn("node {} has ended a restore: {}", loop.raftStatus().self(), failure.toString());
+            LOG.warn(
+                    inGroup("node {} has ended a restore: {}"),
+                    loop.raftStatus().self(),
+                    failure.toString());
             end();
             request.future.fail(failure);
         }
@@ -191,7 +196,7 @@ final class RestoreSteps {
                 throw new CompletionException(
                         new IllegalArgumentException("backup has no piece; it needs at least one"));
             }
-            wayBack = applier.takeSnapshot(Runnable::run);
+            wayBack = applier.takeSnapshot();
         }
         if (!wayBack.isDone()) {
             return false;

@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
@@ -154,8 +156,8 @@ final class Shutdown<R> {
 
     private void report(String what, Thread thread) {
         LOG.warn(
-                "node {} is closed, but {} has not returned within {} s. Do not close what it uses before it returns;"
-                        + " the thread {} ends then. Its stack:{}",
+                inGroup("node {} is closed, but {} has not returned within {} s. Do not close what it"
+                        + " uses before it returns; the thread {} ends then. Its stack:{}"),
                 self,
                 what,
                 limit.toSeconds(),

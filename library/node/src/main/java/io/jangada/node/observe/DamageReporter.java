@@ -1,5 +1,7 @@
 package io.jangada.node.observe;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.Damage;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
@@ -43,11 +45,11 @@ public final class DamageReporter {
 
     private void gapChanged(Damage current) {
         if (reported.hasGap()) {
-            LOG.info("node {} has closed the gap in its log up to entry {}", self, reported.lastMissing());
+            LOG.info(inGroup("node {} has closed the gap in its log up to entry {}"), self, reported.lastMissing());
         }
         if (current.hasGap()) {
             LOG.warn(
-                    "entries {}..{} are damaged on the disk of node {}; fetching them from the other members",
+                    inGroup("entries {}..{} are damaged on the disk of node {}; fetching them from the other members"),
                     current.firstMissing(),
                     current.lastMissing(),
                     self);
@@ -58,11 +60,12 @@ public final class DamageReporter {
 
     private void endChanged(Damage current) {
         if (current.isNone()) {
-            LOG.info("node {} has recovered everything that its damaged disk had lost", self);
+            LOG.info(inGroup("node {} has recovered everything that its damaged disk had lost"), self);
         } else {
             LOG.warn(
-                    "the end of the log of node {} is damaged: the node may have acknowledged entries up to {}. Until a"
-                            + " leader has sent them again, it votes as if it had them",
+                    inGroup("the end of the log of node {} is damaged: the node may have acknowledged"
+                            + " entries up to {}. Until a leader has sent them again, it votes as if it had"
+                            + " them"),
                     self,
                     text(current.promised().certain()));
         }
@@ -71,9 +74,10 @@ public final class DamageReporter {
     private void stillMissing(Damage current) {
         if (current.hasGap()) {
             LOG.warn(
-                    "node {} still lacks entries {}..{}. Members that lack them too: {}; members that do not answer:"
-                            + " {}. The node continues when a member that has them is back, or when a leader is elected"
-                            + " without them. If neither is possible, see 'jangada recover'",
+                    inGroup("node {} still lacks entries {}..{}. Members that lack them too: {}; members"
+                            + " that do not answer: {}. The node continues when a member that has them is"
+                            + " back, or when a leader is elected without them. If neither is possible, see"
+                            + " 'jangada recover'"),
                     self,
                     current.firstMissing(),
                     current.lastMissing(),
@@ -81,8 +85,8 @@ public final class DamageReporter {
                     current.silent());
         } else {
             LOG.warn(
-                    "node {} still waits for a leader that has the entries it acknowledged, up to {}. Bring back the"
-                            + " missing members, or see 'jangada recover'",
+                    inGroup("node {} still waits for a leader that has the entries it acknowledged, up"
+                            + " to {}. Bring back the missing members, or see 'jangada recover'"),
                     self,
                     text(current.promised().certain()));
         }

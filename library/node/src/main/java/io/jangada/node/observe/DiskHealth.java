@@ -1,5 +1,7 @@
 package io.jangada.node.observe;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.DiskStatus;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.model.DiskStall;
@@ -43,22 +45,22 @@ public final class DiskHealth {
         switch (space.level()) {
             case AMPLE ->
                 LOG.info(
-                        "node {} has room again and takes all commands: {} bytes are usable in {}, of which {} are the"
-                                + " reserve",
+                        inGroup("node {} has room again and takes all commands: {} bytes are usable in"
+                                + " {}, of which {} are the reserve"),
                         self,
                         space.usableBytes(),
                         space.location(),
                         space.reserveBytes());
             case SCARCE ->
                 LOG.warn(
-                        "node {} takes no commands when it leads, except those that free space: {}",
+                        inGroup("node {} takes no commands when it leads, except those that free space: {}"),
                         self,
                         space.explained());
             case EXHAUSTED ->
                 LOG.warn(
-                        "node {} takes no commands{}, neither from clients nor from its leader, so that votes,"
+                        inGroup("node {} takes no commands{}, neither from clients nor from its leader, so that votes,"
                                 + " memberships and a snapshot still fit. It answers reads as far as it has the"
-                                + " entries: {}",
+                                + " entries: {}"),
                         self,
                         space.isFull() ? "" : ", except those that free space",
                         space.explained());
@@ -80,16 +82,17 @@ public final class DiskHealth {
         }
         if (stall.isThere()) {
             LOG.warn(
-                    "the disk of node {} has hung for {} ms, and {} writes wait for it. Until it works again, the"
-                            + " node does not lead, vote or acknowledge entries; it answers reads that another leader"
-                            + " confirms. Check the disk and its driver (dmesg, iostat). If the disk does not recover,"
-                            + " end this process: the other members continue without it",
+                    inGroup("the disk of node {} has hung for {} ms, and {} writes wait for it. Until it"
+                            + " works again, the node does not lead, vote or acknowledge entries; it"
+                            + " answers reads that another leader confirms. Check the disk and its driver"
+                            + " (dmesg, iostat). If the disk does not recover, end this process: the other"
+                            + " members continue without it"),
                     self,
                     stall.forNanos() / NANOS_PER_MILLISECOND,
                     stall.waitingWrites());
         } else {
             LOG.info(
-                    "the disk of node {} works again, after a stall of more than {} ms",
+                    inGroup("the disk of node {} works again, after a stall of more than {} ms"),
                     self,
                     lastStall.forNanos() / NANOS_PER_MILLISECOND);
             lastStall = DiskStall.NONE;

@@ -1,5 +1,7 @@
 package io.jangada.node.observe;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -63,12 +65,16 @@ final class ListenerQueue<E> {
             try {
                 listener.accept(next);
             } catch (Throwable e) {
-                LOG.warn("{} threw an exception on {}; it will be called again at the next event", name, next, e);
+                LOG.warn(
+                        inGroup("{} threw an exception on {}; it will be called again at the next event"),
+                        name,
+                        next,
+                        e);
             }
         }
         long missed = takeUnreported();
         if (missed > 0) {
-            LOG.warn("{} was too slow and has missed {} events; let it return sooner", name, missed);
+            LOG.warn(inGroup("{} was too slow and has missed {} events; let it return sooner"), name, missed);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.node.observe;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.MetricsListener;
 import io.jangada.api.spi.Clock;
 import java.util.List;
@@ -64,7 +66,7 @@ public final class Meters {
             call.accept(listener);
         } catch (Throwable e) {
             remove(listener);
-            LOG.warn("the metrics listener {} threw an exception and gets no more calls", listener, e);
+            LOG.warn(inGroup("the metrics listener {} threw an exception and gets no more calls"), listener, e);
         }
     }
 

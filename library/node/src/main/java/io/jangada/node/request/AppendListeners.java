@@ -1,5 +1,7 @@
 package io.jangada.node.request;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.LogPosition;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +48,8 @@ public final class AppendListeners {
                 }
             } catch (Throwable e) {
                 LOG.warn(
-                        "the listener of the command at index {} threw an exception; this does not affect the command",
+                        inGroup("the listener of the command at index {} threw an exception; this does"
+                                + " not affect the command"),
                         position.index(),
                         e);
             }

@@ -6,6 +6,8 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
+import io.jangada.node.memory.GroupMemory;
+import io.jangada.node.memory.HostMemory;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -68,6 +70,7 @@ public final class Inbox<R> {
     private final Queue<Message> messages;
     private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(256);
     private final int capacity;
+    private final GroupMemory memory;
     /** The number of commands in queued batches. */
     private final AtomicInteger batched = new AtomicInteger();
 
@@ -77,12 +80,14 @@ public final class Inbox<R> {
     private volatile Runnable signal = () -> {};
 
     public Inbox(int capacity) {
-        this(capacity, false);
+        this(capacity, null);
     }
 
-    /** @param growing whether the queues get their memory on demand, because the process has many nodes */
-    public Inbox(int capacity, boolean growing) {
+    /** @param host null if the node runs on no host. A host has many nodes, so their queues start small. */
+    public Inbox(int capacity, @Nullable HostMemory host) {
+        boolean growing = host != null;
         this.capacity = capacity;
+        this.memory = new GroupMemory(host);
         proposals = queue(capacity, growing);
         reads = queue(capacity, growing);
         messages = queue(capacity, growing);
@@ -112,6 +117,16 @@ public final class Inbox<R> {
             signal.run();
         }
         return true;
+    }
+
+    public GroupMemory memory() {
+        return memory;
+    }
+
+    /** Returns the memory of the queued commands and reads. */
+    public long requestBytes() {
+        long requests = (long) proposals.size() + batched.get() + reads.size();
+        return batching.queuedBytes() + requests * GroupMemory.REQUEST_BYTES;
     }
 
     public CommandBatching batching() {
@@ -195,9 +210,11 @@ public final class Inbox<R> {
         signal.run();
     }
 
-    /** Queues a message. If the queue is full the message is lost, as on a network, and the protocol repeats it. */
+    /** Queues a message. Without room for it, the message is lost as on a network, and the protocol repeats it. */
     public void receive(Message message) {
-        boolean unused = offer(messages, message);
+        if (memory.admits(message) && !offer(messages, message)) {
+            memory.release(message);
+        }
     }
 
     private <T> boolean offer(Queue<T> queue, T item) {
@@ -272,7 +289,11 @@ public final class Inbox<R> {
     }
 
     public @Nullable Message pollMessage() {
-        return messages.poll();
+        Message message = messages.poll();
+        if (message != null) {
+            memory.release(message);
+        }
+        return message;
     }
 
     /** Returns whether the loop has nothing to take now. */

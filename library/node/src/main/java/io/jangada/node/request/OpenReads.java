@@ -58,6 +58,10 @@ public final class OpenReads {
         return open.size() < maxOpen;
     }
 
+    public int size() {
+        return open.size();
+    }
+
     void add(long id, Request.Read<?> read, long nowNanos) {
         read.id = id;
         read.arrivedAtNanos = nowNanos;

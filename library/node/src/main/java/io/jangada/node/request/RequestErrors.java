@@ -89,6 +89,12 @@ public final class RequestErrors {
         return new OverloadedException("the node has as much unfinished work as its limits allow; retry after a pause");
     }
 
+    public static OverloadedException noMemory() {
+        return new OverloadedException(
+                "the group has its share of the memory of this host; retry after a pause, or raise"
+                        + " HostBuilder.memoryLimit");
+    }
+
     public static OverloadedException noSpace(StorageSpace space) {
         return new OverloadedException(
                 OverloadedException.Limit.SPACE, "the command is rejected: " + space.explained());

@@ -1,5 +1,8 @@
 package io.jangada.node.request;
 
+import io.jangada.api.GroupId;
+import io.jangada.api.error.RaftException;
+import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.UserCalls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestFuture<T> extends CompletableFuture<T> {
     private Executor callbacks = Runnable::run;
     private @Nullable UserCalls completingCalls;
+    private @Nullable GroupId group;
     private volatile boolean completing;
 
     /**
@@ -29,8 +33,9 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
      * @param calls the user calls of the worker that completes this future. User code that waits for the future in one
      *     of them would wait forever, so it gets an exception.
      */
-    public void attach(Executor executor, @Nullable UserCalls calls) {
+    public void attach(CallbackExecutor executor, @Nullable UserCalls calls) {
         callbacks = executor;
+        group = executor.group();
         completingCalls = calls;
     }
 
@@ -68,6 +73,14 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         requireOtherThread();
         return super.get(timeout, unit);
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable why) {
+        if (group != null && why instanceof RaftException known) {
+            known.initGroup(group);
+        }
+        return super.completeExceptionally(why);
     }
 
     public void succeed(@Nullable T result) {

@@ -1,5 +1,9 @@
 package io.jangada.node.thread;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.internal.GroupScope;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,7 @@ public final class CallbackExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
     private static final int MAX_THREADS = 64;
 
+    private final @Nullable GroupId group;
     private volatile @Nullable Executor executor;
     /** The executor if it belongs to this node alone. */
     private volatile @Nullable GrowingExecutor own;
@@ -29,6 +34,16 @@ public final class CallbackExecutor implements Executor {
     private final AtomicInteger unfinished = new AtomicInteger();
     private final Map<Thread, UserCalls.Call> running = new ConcurrentHashMap<>();
     private final AtomicLong callNumber = new AtomicLong();
+
+    /** @param group the group of the node if it runs on a host, otherwise null */
+    public CallbackExecutor(@Nullable GroupId group) {
+        this.group = group;
+    }
+
+    /** Returns the group that log lines and exceptions name; null if the node runs on no host. */
+    public @Nullable GroupId group() {
+        return group;
+    }
 
     /** Starts using threads with this name. */
     public void start(String name) {
@@ -60,7 +75,7 @@ public final class CallbackExecutor implements Executor {
         Thread thread = Thread.currentThread();
         running.put(thread, new UserCalls.Call(callNumber.incrementAndGet(), "a callback or listener", thread));
         try {
-            task.run();
+            GroupScope.run(group, task);
         } finally {
             running.remove(thread);
             unfinished.decrementAndGet();
@@ -124,7 +139,7 @@ public final class CallbackExecutor implements Executor {
                 try {
                     next.run();
                 } catch (Throwable e) {
-                    LOG.warn("a listener threw an exception; the node continues", e);
+                    LOG.warn(inGroup("a listener threw an exception; the node continues"), e);
                 }
             }
         }

@@ -24,24 +24,28 @@ public final class SharedThreads {
     public enum Kind {
         LOOP,
         DISK,
-        SLOW,
+        SNAPSHOT,
+        CATCH_UP,
         USER
     }
 
-    private static final int MAX_USER_THREADS = 1_024;
+    private static final int MAX_THREADS = 1_024;
     private static final long CHECK_MILLIS = 100;
+    /** Ordinary snapshots take longer than callbacks, and more of them at once would only compete for the disk. */
+    private static final long SLOW_CHECK_MILLIS = 1_000;
+
     private static final ThreadLocal<@Nullable SharedThreads> OWNER = new ThreadLocal<>();
 
     private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
     private final List<ExecutorService> fixed = new ArrayList<>();
+    private final List<GrowingExecutor> growing = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer;
     private final GrowingExecutor userCode;
 
     private SharedThreads(String name, int userThreads) {
         timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name + "-timer"));
         timer.setRemoveOnCancelPolicy(true);
-        userCode = new GrowingExecutor(userThreads, MAX_USER_THREADS, named(name + "-user"));
-        timer.scheduleWithFixedDelay(userCode::adapt, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        userCode = growing(name + "-user", userThreads, CHECK_MILLIS);
     }
 
     /** Starts a pool whose threads have names that begin with this one. */
@@ -49,7 +53,8 @@ public final class SharedThreads {
         SharedThreads pool = new SharedThreads(name, sizes.disks());
         pool.addThreads(Kind.LOOP, name + "-loop", sizes.loops());
         pool.addThreads(Kind.DISK, name + "-disk", sizes.disks());
-        pool.addThreads(Kind.SLOW, name + "-slow", sizes.slow());
+        pool.executors.put(Kind.SNAPSHOT, pool.growing(name + "-snapshot", sizes.slow(), SLOW_CHECK_MILLIS));
+        pool.executors.put(Kind.CATCH_UP, pool.growing(name + "-catch-up", sizes.slow(), SLOW_CHECK_MILLIS));
         pool.executors.put(Kind.USER, pool.userCode);
         return pool;
     }
@@ -69,6 +74,13 @@ public final class SharedThreads {
         ExecutorService executor = Executors.newFixedThreadPool(threads, named(name));
         fixed.add(executor);
         executors.put(kind, executor);
+    }
+
+    private GrowingExecutor growing(String name, int threads, long checkMillis) {
+        GrowingExecutor executor = new GrowingExecutor(threads, MAX_THREADS, named(name));
+        timer.scheduleWithFixedDelay(executor::adapt, checkMillis, checkMillis, TimeUnit.MILLISECONDS);
+        growing.add(executor);
+        return executor;
     }
 
     private ThreadFactory named(String name) {
@@ -99,6 +111,6 @@ public final class SharedThreads {
     public void close() {
         timer.shutdownNow();
         fixed.forEach(ExecutorService::shutdown);
-        userCode.close();
+        growing.forEach(GrowingExecutor::close);
     }
 }

@@ -174,7 +174,7 @@ class SharedThreadsTest {
                 return Long.MAX_VALUE;
             }
         };
-        WorkerRunner slow = pool.runnerFor(blocked, SharedThreads.Kind.SLOW, System::nanoTime);
+        WorkerRunner slow = pool.runnerFor(blocked, SharedThreads.Kind.SNAPSHOT, System::nanoTime);
         WorkerRunner disk = pool.runnerFor(prompt, SharedThreads.Kind.DISK, System::nanoTime);
         slow.start();
         disk.start();

@@ -1,5 +1,7 @@
 package io.jangada.storage.snapshot;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.file.FileNames;
@@ -122,7 +124,7 @@ public final class IncomingSnapshot implements Closeable {
         // The names of the state files must be durable before the name of the snapshot that needs them.
         disk.sync();
         LOG.info(
-                "snapshot of index {} received: {} files, {} of {} bytes existed already",
+                inGroup("snapshot of index {} received: {} files, {} of {} bytes existed already"),
                 meta.index(),
                 present.manifest().parts().size(),
                 present.skippedBytes(),

@@ -1,5 +1,7 @@
 package io.jangada.storage.snapshot;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.CorruptSnapshotException;
 import io.jangada.storage.StorageRefusedException;
@@ -128,12 +130,12 @@ public final class SnapshotRecovery {
         if (newest < logBase) {
             missing = damaged == null ? lost(newest) : damaged(damaged, newest);
             LOG.warn(
-                    "{} The node continues if its state machine has the missing entries. Otherwise it has to be sent a"
-                            + " snapshot by a leader",
+                    inGroup("{} The node continues if its state machine has the missing entries."
+                            + " Otherwise it has to be sent a snapshot by a leader"),
                     missing.refusal().getMessage());
         } else if (damaged != null) {
             LOG.warn(
-                    "{}. The node continues with {}. It deletes the damaged files {} after the next snapshot",
+                    inGroup("{}. The node continues with {}. It deletes the damaged files {} after the next snapshot"),
                     damaged.getMessage(),
                     newest == 0 ? "its complete log" : "the snapshot of entry " + newest,
                     catalog.damaged());
@@ -188,7 +190,7 @@ public final class SnapshotRecovery {
             }
             incoming.close();
         } catch (SnapshotFormatException e) {
-            LOG.info("deleting {} in {}: {}", FileNames.SNAPSHOT_INCOMING, disk.location(), e.getMessage());
+            LOG.info(inGroup("deleting {} in {}: {}"), FileNames.SNAPSHOT_INCOMING, disk.location(), e.getMessage());
         }
         disk.delete(FileNames.SNAPSHOT_INCOMING);
         deleteIfPresent(FileNames.PART_INCOMING);

@@ -1,0 +1,54 @@
+package io.jangada.api.internal;
+
+import io.jangada.api.GroupId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The group of a host for which a thread works at the moment. The groups of a host share their threads, so a log line
+ * must name its group.
+ */
+public final class GroupScope implements AutoCloseable {
+    private static final ThreadLocal<@Nullable GroupId> CURRENT = new ThreadLocal<>();
+
+    private final @Nullable GroupId previous;
+
+    private GroupScope(@Nullable GroupId previous) {
+        this.previous = previous;
+    }
+
+    /**
+     * Makes this thread work for a group until the result is closed.
+     *
+     * @param group null for a node that runs on no host
+     */
+    public static GroupScope enter(@Nullable GroupId group) {
+        GroupScope scope = new GroupScope(CURRENT.get());
+        CURRENT.set(group);
+        return scope;
+    }
+
+    /** Runs a task for a group, or for a node on no host if the group is null. */
+    public static void run(@Nullable GroupId group, Runnable task) {
+        GroupScope scope = enter(group);
+        try {
+            task.run();
+        } finally {
+            scope.close();
+        }
+    }
+
+    /** Returns a message or its format, after the name of the current group if there is one. */
+    public static String inGroup(String message) {
+        return inGroup(CURRENT.get(), message);
+    }
+
+    /** Returns a message after the name of this group, if there is one. */
+    public static String inGroup(@Nullable GroupId group, String message) {
+        return group == null ? message : "group " + group + ": " + message;
+    }
+
+    @Override
+    public void close() {
+        CURRENT.set(previous);
+    }
+}
