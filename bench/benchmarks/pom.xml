@@ -48,6 +48,14 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>jangada-session</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-remote</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>jangada-kv</artifactId>
     </dependency>
     <dependency>

@@ -43,6 +43,19 @@ final class Cluster implements AutoCloseable {
         }
     }
 
+    List<MeasuredProcess> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /** Sends a request to each node, and returns the answers. */
+    List<String> askAll(String request) throws IOException {
+        List<String> answers = new ArrayList<>();
+        for (MeasuredProcess node : nodes) {
+            answers.add(node.ask(request));
+        }
+        return answers;
+    }
+
     String settings() throws IOException {
         return nodes.get(0).ask("settings");
     }
@@ -98,13 +111,10 @@ final class Cluster implements AutoCloseable {
      * @throws IOException if they still differ after two minutes
      */
     void requireEqualNodes() throws IOException {
-        List<String> states = new ArrayList<>();
+        List<String> states = List.of();
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < LIMIT_NANOS) {
-            states.clear();
-            for (MeasuredProcess node : nodes) {
-                states.add(node.ask("state"));
-            }
+            states = askAll("state");
             if (states.stream().distinct().count() == 1) {
                 return;
             }

@@ -1,5 +1,6 @@
 package io.jangada.bench.group;
 
+import io.jangada.RaftHost;
 import io.jangada.bench.report.Report;
 import io.jangada.bench.report.Table;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,6 +21,7 @@ import picocli.CommandLine.Option;
                 + " majority of the nodes before its result counts. Needs 4 GiB of disk, or 20 GiB with --compare.")
 public final class ComparisonBench extends ReportCommand {
     private static final int MAX_KEYS = 5_000_000;
+    private static final int HOST_HEAP_MEBIBYTES = 2_048;
     private static final int SERVER_HEAP_MEBIBYTES = 512;
 
     /** A key needs less than 200 bytes in the index of the server, which may use a third of the heap. */
@@ -39,10 +42,19 @@ public final class ComparisonBench extends ReportCommand {
             names = "--only",
             paramLabel = "PART",
             split = ",",
-            description = "The loads to measure (default: all except steady). For libraries: closed, and open, which"
-                    + " includes closed. For servers: put, range, txn; kubernetes, which is update, update-1, get,"
-                    + " get-1, list, page, count, first-page, lease and small-put; and steady.")
+            description = "The loads to measure (default: all except follower, remote, idle and steady)."
+                    + " For libraries: closed, and open, which includes closed. For Jangada: follower and"
+                    + " remote. With --groups: closed and idle. For servers: put, range, txn; kubernetes, which is"
+                    + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; and steady.")
     private Set<Part> selected = EnumSet.noneOf(Part.class);
+
+    @Option(
+            names = "--groups",
+            paramLabel = "N",
+            split = ",",
+            description = "Measures three hosts with each of these numbers of groups, and with one group for"
+                    + " comparison. Works with --compare jraft.")
+    private List<Integer> groups = List.of();
 
     @Option(
             names = "--server-warm-up",
@@ -88,7 +100,18 @@ public final class ComparisonBench extends ReportCommand {
     }
 
     @Override
+    int libraryHeapMebibytes() {
+        return groups.isEmpty() ? super.libraryHeapMebibytes() : heapMebibytes().orElse(HOST_HEAP_MEBIBYTES);
+    }
+
+    @Override
     Report measure() throws IOException, InterruptedException {
+        if (!groups.isEmpty()) {
+            return measureHosts();
+        }
+        if (selected.contains(Part.IDLE)) {
+            throw invalid("--only has the load idle, which needs a number of groups; add --groups");
+        }
         Set<Library> libraries = libraries();
         int warmUp = warmUpSeconds(libraries.size() > 1);
         int heap = libraryHeapMebibytes();
@@ -101,7 +124,7 @@ public final class ComparisonBench extends ReportCommand {
         systems.addAll(servers);
         KubernetesRun kubernetes = kubernetes();
         List<ServerProgram> programs = programs(kubernetes);
-        if (systems.isEmpty() && programs.isEmpty()) {
+        if (systems.isEmpty() && programs.isEmpty() && !measuresRoutes()) {
             throw invalid("--only has only loads for servers; add --compare etcd");
         }
         if (!servers.isEmpty()) {
@@ -128,8 +151,83 @@ public final class ComparisonBench extends ReportCommand {
         }
         List<Table> tables = new ArrayList<>(systems.isEmpty() ? List.of() : comparison.tables());
         tables.addAll(results.tables());
+        tables.addAll(measureRoutes());
         String method = "The systems have three nodes and take turns. Libraries warm up for " + warmUp + " s.";
         return new Report("Comparison", facts(method), tables, comparison.charts());
+    }
+
+    private Report measureHosts() throws IOException, InterruptedException {
+        Set<Library> libraries = hostLibraries();
+        int heap = libraryHeapMebibytes();
+        int warmUp = warmUpSeconds(libraries.size() > 1);
+        Set<Integer> counts = new TreeSet<>(groups);
+        counts.add(1);
+        BusyGroups busy = new BusyGroups(heap, warmUp, seconds());
+        for (int round = 1; round <= rounds() && includes(Part.CLOSED); round++) {
+            for (int count : counts) {
+                for (Library library : libraries) {
+                    BusyGroups.Setup setup = new BusyGroups.Setup(library, count);
+                    attempt(round, library.title() + " with --groups " + count, () -> busy.run(setup, folder()));
+                }
+            }
+        }
+        List<Table> tables = new ArrayList<>(busy.tables());
+        for (int count : selected.contains(Part.IDLE) ? groups : List.<Integer>of()) {
+            for (Library library : libraries) {
+                IdleGroups idle = new IdleGroups(library, count, heap, warmUp, seconds());
+                tables.addAll(repeat(library.title() + " with " + count + " idle groups", () -> idle.run(folder())));
+            }
+        }
+        tables.addAll(measureRoutes());
+        String method = "Each group has a node on each of three hosts. The warm-up lasts " + warmUp + " s.";
+        return new Report("Many groups", facts(method), tables, List.of());
+    }
+
+    /** Checks the options of a run with {@code --groups}, and returns its libraries. */
+    private Set<Library> hostLibraries() {
+        for (int count : groups) {
+            if (count < 1 || count > RaftHost.MAX_GROUPS) {
+                throw invalid("--groups has " + count + "; each must be a number from 1 to " + RaftHost.MAX_GROUPS);
+            }
+        }
+        Set<Library> libraries = libraries();
+        if (names.contains(ServerProgram.ETCD) || !libraries.stream().allMatch(Library::hasHosts)) {
+            throw invalid("--compare is " + String.join(",", names) + ", but --groups works only with jraft");
+        }
+        if (!EnumSet.of(Part.CLOSED, Part.IDLE, Part.FOLLOWER, Part.REMOTE).containsAll(selected)) {
+            throw invalid("--only is " + selected + ", but --groups works only with closed, idle, follower and remote");
+        }
+        return libraries;
+    }
+
+    private boolean measuresRoutes() {
+        return selected.contains(Part.FOLLOWER) || selected.contains(Part.REMOTE);
+    }
+
+    private List<Table> measureRoutes() throws InterruptedException {
+        if (!measuresRoutes()) {
+            return List.of();
+        }
+        RouteRun routes = new RouteRun(
+                libraryHeapMebibytes(),
+                warmUpSeconds(false),
+                seconds(),
+                selected.contains(Part.FOLLOWER),
+                selected.contains(Part.REMOTE));
+        return repeat("the routes of a command", () -> routes.run(folder()));
+    }
+
+    /** Runs a measurement in each round. Returns one table with the medians, or none if all rounds have failed. */
+    private List<Table> repeat(String name, TableMeasurement measurement) throws InterruptedException {
+        List<Table> results = new ArrayList<>();
+        for (int round = 1; round <= rounds(); round++) {
+            attempt(round, name, () -> results.add(measurement.run()));
+        }
+        return results.isEmpty() ? List.of() : List.of(Medians.ofTables(results));
+    }
+
+    private interface TableMeasurement {
+        Table run() throws IOException, InterruptedException;
     }
 
     private boolean includes(Part part) {

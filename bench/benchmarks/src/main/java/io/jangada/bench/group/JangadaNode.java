@@ -16,17 +16,25 @@ final class JangadaNode implements BenchedNode {
 
     private JangadaNode(int self, Path folder, List<Integer> ports) throws IOException {
         CountingMachine machine = new CountingMachine(commands);
-        Jangada<Boolean> builder = Jangada.builder(machine).directory(folder);
+        Jangada<Boolean> builder =
+                Jangada.builder(machine).directory(folder).self(NodeId.of(self), address(ports, self));
+        control = new NodeControl(withPeers(builder, self, ports), machine, folder);
+        node = control.node();
+    }
+
+    /** Returns the address of the node with this number, from 1. */
+    static String address(List<Integer> ports, int number) {
+        return "127.0.0.1:" + ports.get(number - 1);
+    }
+
+    /** Adds all nodes except {@code self} as peers. */
+    static <R> Jangada<R> withPeers(Jangada<R> builder, int self, List<Integer> ports) {
         for (int number = 1; number <= ports.size(); number++) {
-            String address = "127.0.0.1:" + ports.get(number - 1);
-            if (number == self) {
-                builder.self(NodeId.of(number), address);
-            } else {
-                builder.peer(NodeId.of(number), address);
+            if (number != self) {
+                builder.peer(NodeId.of(number), address(ports, number));
             }
         }
-        control = new NodeControl(builder, machine, folder);
-        node = control.node();
+        return builder;
     }
 
     public static void main(String[] args) throws Exception {

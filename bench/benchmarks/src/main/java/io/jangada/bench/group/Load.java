@@ -97,6 +97,17 @@ record Load(int clients, int bytes, int seconds, long perSecond) {
                     Long.parseLong(parts[5]));
         }
 
+        /** Combines the results of two loads that ran at the same time. Each latency is the higher one. */
+        Result plus(Result other) {
+            return new Result(
+                    perSecond + other.perSecond,
+                    Math.max(median, other.median),
+                    Math.max(p99, other.p99),
+                    Math.max(p999, other.p999),
+                    Math.max(longest, other.longest),
+                    operations + other.operations);
+        }
+
         @Override
         public String toString() {
             return String.format(

@@ -43,9 +43,26 @@ final class MeasuredProcess implements AutoCloseable {
      * @throws IOException if the request has failed or the node has ended; the message has the reason
      */
     String ask(String request) throws IOException {
-        String answer = trySend(request + "\n") ? process.inputReader().readLine() : null;
+        send(request);
+        return receive();
+    }
+
+    /** Sends a request, whose answer {@link #receive} returns. */
+    void send(String request) throws IOException {
+        if (!trySend(request + "\n")) {
+            throw ended();
+        }
+    }
+
+    private IOException ended() throws IOException {
+        return new IOException("a node has ended: " + lastLines(errors));
+    }
+
+    /** Waits for the answer to the previous request. */
+    String receive() throws IOException {
+        String answer = process.inputReader().readLine();
         if (answer == null) {
-            throw new IOException("a node has ended: " + lastLines(errors));
+            throw ended();
         }
         if (answer.startsWith(NodeProgram.FAILED)) {
             throw new IOException(answer.substring(NodeProgram.FAILED.length()));

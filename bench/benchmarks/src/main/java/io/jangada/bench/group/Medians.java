@@ -39,18 +39,25 @@ final class Medians {
         Table first = rounds.get(0);
         List<List<@Nullable Object>> rows = new ArrayList<>();
         for (int row = 0; row < first.rows().size(); row++) {
-            List<@Nullable Object> cells = new ArrayList<>();
-            for (int column = 0; column < first.columns().size(); column++) {
-                cells.add(ofCell(rounds, row, column));
-            }
-            rows.add(cells);
+            int index = row;
+            rows.add(
+                    ofRows(rounds.stream().map(table -> table.rows().get(index)).toList()));
         }
         return new Table(first.title(), first.explanation(), first.columns(), rows);
     }
 
-    private static @Nullable Object ofCell(List<Table> rounds, int row, int column) {
+    /** Merges the repetitions of one row, like {@link #ofTables}. */
+    static List<@Nullable Object> ofRows(List<List<@Nullable Object>> rounds) {
+        List<@Nullable Object> cells = new ArrayList<>();
+        for (int column = 0; column < rounds.get(0).size(); column++) {
+            cells.add(ofCell(rounds, column));
+        }
+        return cells;
+    }
+
+    private static @Nullable Object ofCell(List<List<@Nullable Object>> rounds, int column) {
         List<Object> values = rounds.stream()
-                .flatMap(table -> Stream.ofNullable(table.rows().get(row).get(column)))
+                .flatMap(row -> Stream.ofNullable(row.get(column)))
                 .toList();
         Object first = values.isEmpty() ? null : values.get(0);
         if (first instanceof Integer) {

@@ -4,7 +4,9 @@ import com.sun.management.ThreadMXBean;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletionException;
  * <ul>
  *   <li>{@code settings}, {@code leads}, {@code state}: the result of the method with this name
  *   <li>{@code allocated}, {@code compiler}: the values of {@link RuntimeWork} since the start
+ *   <li>{@code heap}: the bytes of the heap and of direct buffers that are in use after a garbage collection
  *   <li>{@code load} with a {@link Load}: executes the load and returns the {@link Load.Result}
  *   <li>others: see {@link BenchedNode#control}
  * </ul>
@@ -75,12 +78,23 @@ public final class NodeProgram {
                 case "allocated" -> Long.toString(allocatedBytes());
                 case "compiler" ->
                     Long.toString(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
+                case "heap" -> Long.toString(liveBytes());
                 case "load" -> Load.of(argument).run(node::propose).toString();
                 default -> node.control(request, argument);
             };
         } catch (IllegalStateException | CompletionException e) {
             return FAILED + String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
         }
+    }
+
+    private static long liveBytes() {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        memory.gc();
+        return memory.getHeapMemoryUsage().getUsed()
+                + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
     }
 
     private static long allocatedBytes() {

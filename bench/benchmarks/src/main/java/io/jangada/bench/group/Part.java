@@ -6,6 +6,9 @@ import java.util.Locale;
 enum Part {
     CLOSED,
     OPEN,
+    FOLLOWER,
+    REMOTE,
+    IDLE,
     PUT,
     RANGE,
     TXN,

@@ -21,7 +21,8 @@ abstract class ReportCommand extends BenchOptions {
     @Option(
             names = "--heap",
             paramLabel = "MIB",
-            description = "Largest heap of each Java node (default: 512 for libraries; servers keep their own).")
+            description = "Largest heap of each Java node (default: 512 for libraries, 2048 with --groups;"
+                    + " servers keep their own).")
     private @Nullable Integer heapMebibytes;
 
     @Option(
@@ -64,7 +65,7 @@ abstract class ReportCommand extends BenchOptions {
         return Optional.ofNullable(heapMebibytes).map(value -> positive("--heap", value));
     }
 
-    final int libraryHeapMebibytes() {
+    int libraryHeapMebibytes() {
         return heapMebibytes().orElse(Library.DEFAULT_HEAP_MEBIBYTES);
     }
 
@@ -90,7 +91,7 @@ abstract class ReportCommand extends BenchOptions {
                         + " " + System.getProperty("os.version") + ", Java " + System.getProperty("java.version")
                         + ", file system " + Files.getFileStore(folder()).type(),
                 "Each node is a process on this machine. The nodes of libraries have heaps of " + libraryHeapMebibytes()
-                        + " MiB, and one of them creates the load.",
+                        + " MiB, and they create the load.",
                 method,
                 "The figures are medians. Rounds: " + rounds() + ". A closed loop lasts " + seconds() + " s.",
                 "Each trial started with empty folders. At its end, all nodes had the same data."));

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.jangada.bench.group.BenchedNode;
 import io.jangada.bench.group.CommandCount;
 import io.jangada.bench.group.NodeProgram;
@@ -18,35 +19,60 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** A node of SOFAJRaft with the default options, which sync the log. */
+/** A node of SOFAJRaft that syncs its log, as it does by default. */
 final class JRaftNode implements BenchedNode {
     private final CommandCount commands = new CommandCount();
     private final RaftGroupService service;
     private final Node node;
+    private final String changes;
 
-    private JRaftNode(int self, Path folder, List<Integer> ports) {
+    /**
+     * Starts a node.
+     *
+     * @param server the running server that this node shares with others; null if it has its own
+     * @param changes the differences from the default options, for the report
+     */
+    JRaftNode(
+            String group,
+            PeerId self,
+            Path folder,
+            List<Integer> ports,
+            NodeOptions options,
+            @Nullable RpcServer server,
+            String changes) {
+        this.changes = changes;
         Configuration members = new Configuration();
         ports.forEach(port -> members.addPeer(new PeerId("127.0.0.1", port)));
-        NodeOptions options = new NodeOptions();
         options.setInitialConf(members);
         options.setFsm(new Machine());
         options.setLogUri(folder.resolve("log").toString());
         options.setRaftMetaUri(folder.resolve("meta").toString());
         folder.toFile().mkdirs();
-        service = new RaftGroupService("bench", new PeerId("127.0.0.1", ports.get(self - 1)), options);
-        node = service.start();
+        service = server == null
+                ? new RaftGroupService(group, self, options)
+                : new RaftGroupService(group, self, options, server, true);
+        node = service.start(server == null);
+    }
+
+    /** Returns the id of the node with this number, from 1. */
+    static PeerId peer(List<Integer> ports, int number) {
+        return new PeerId("127.0.0.1", ports.get(number - 1));
     }
 
     public static void main(String[] args) throws Exception {
-        NodeProgram.run(args, JRaftNode::new);
+        NodeProgram.run(
+                args,
+                (self, folder, ports) -> new JRaftNode(
+                        "bench", peer(ports, self), folder, ports, new NodeOptions(), null, "default options"));
     }
 
     @Override
     public String settings() {
         RaftOptions options = node.getOptions().getRaftOptions();
-        return "SOFAJRaft " + LibraryVersions.of(Node.class) + ", default options: log in RocksDB, sync="
-                + options.isSync()
+        return "SOFAJRaft " + LibraryVersions.of(Node.class) + ", " + changes + ": log in RocksDB, sync="
+                + options.isSync() + ", electionTimeoutMs=" + node.getOptions().getElectionTimeoutMs()
                 + ", applyBatch=" + options.getApplyBatch() + ", replicatorPipeline=" + options.isReplicatorPipeline()
                 + ", maxReplicatorInflightMsgs=" + options.getMaxReplicatorInflightMsgs() + ", disruptorBufferSize="
                 + options.getDisruptorBufferSize() + ", no snapshots";
