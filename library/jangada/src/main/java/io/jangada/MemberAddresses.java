@@ -7,6 +7,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.AddressReader;
+import io.jangada.transport.address.SocketPath;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ record MemberAddresses(AddressReader reader, Set<NodeId> configured) {
         } catch (RuntimeException e) {
             throw unusable(step, "the address is invalid", e);
         }
-        if (address == null || address.getPort() == 0) {
+        if (address == null || (address.getPort() == 0 && SocketPath.of(address) == null)) {
             throw unusable(step, "the address has no host and port", null);
         }
         if (WILDCARDS.contains(address.getHostString())) {

@@ -10,6 +10,7 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.TcpTransport;
 import io.jangada.transport.TransportConfig;
 import io.jangada.transport.address.HostAndPort;
+import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -120,6 +121,10 @@ final class PeerSettings {
     }
 
     static InetSocketAddress parse(String address) {
+        SocketPath socket = SocketPath.parse(address);
+        if (socket != null) {
+            return socket.address();
+        }
         HostAndPort parts = HostAndPort.split(address);
         // Rejects slashes because users often write a URL. Accepts an IPv6 address without brackets.
         if (parts == null || !parts.isPrintable() || address.contains("/")) {

@@ -1,12 +1,16 @@
 package io.jangada.transport;
 
 import io.jangada.transport.address.HostAndPort;
+import io.jangada.transport.address.SocketPath;
 import io.netty.util.NetUtil;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Converts addresses to and from the form "host:port", with IPv6 addresses in brackets. */
+/**
+ * Converts addresses to and from the form "host:port", with IPv6 addresses in brackets, or that of a
+ * {@link SocketPath}.
+ */
 final class AddressText {
     private AddressText() {}
 
@@ -17,24 +21,40 @@ final class AddressText {
     /** Returns the text of this host with another port. */
     static String of(InetSocketAddress address, int port) {
         String host = address.getHostString();
+        if (SocketPath.of(address) != null) {
+            return host;
+        }
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 
     /** Returns null if the text is not valid or has port 0. It may come from an untrusted source. */
     static @Nullable InetSocketAddress parse(String text) {
-        InetSocketAddress address = HostAndPort.parse(text);
-        return address == null || address.getPort() == 0 ? null : address;
+        SocketPath socket = SocketPath.parse(text);
+        InetSocketAddress address = socket == null ? HostAndPort.parse(text) : socket.address();
+        return address != null && isDialable(address) ? address : null;
+    }
+
+    /** Returns whether the address has a port, or is a Unix socket. */
+    static boolean isDialable(InetSocketAddress address) {
+        return address.getPort() != 0 || SocketPath.of(address) != null;
     }
 
     /**
      * Returns the address that a peer has reported, or null if it is not valid. If it is a wildcard address such as
-     * "0.0.0.0", its host is replaced with the source address of the connection.
+     * "0.0.0.0", its host is replaced with the source address of the connection. Only a peer that has connected through
+     * a Unix socket may report one, because the path of another machine would name a file of this one.
      */
-    static @Nullable InetSocketAddress announcedAddress(String text, InetAddress from) {
+    static @Nullable InetSocketAddress announcedAddress(String text, @Nullable SocketAddress from) {
         InetSocketAddress address = parse(text);
-        return address == null || !isWildcard(address.getHostString())
-                ? address
-                : InetSocketAddress.createUnresolved(from.getHostAddress(), address.getPort());
+        if (address == null || !(from instanceof InetSocketAddress source)) {
+            return address;
+        }
+        if (SocketPath.of(address) != null) {
+            return null;
+        }
+        return isWildcard(address.getHostString())
+                ? InetSocketAddress.createUnresolved(source.getAddress().getHostAddress(), address.getPort())
+                : address;
     }
 
     private static boolean isWildcard(String host) {

@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
 import io.netty.channel.Channel;
@@ -9,8 +10,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.unix.DomainSocketAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +41,7 @@ final class Dialer {
     record Target(NodeId peer, InetSocketAddress address, String ownAddress) {
         /** Returns the peer for log lines. */
         String name() {
-            return "node " + peer + " at " + address.getHostString() + ":" + address.getPort();
+            return "node " + peer + " at " + AddressText.of(address);
         }
     }
 
@@ -83,9 +86,18 @@ final class Dialer {
 
     /** Starts one attempt to connect. */
     void dial() {
-        if (!closed) {
-            dialed = context.directory().addressToDial(target.peer(), target.address());
+        if (closed) {
+            return;
+        }
+        dialed = context.directory().addressToDial(target.peer(), target.address());
+        SocketPath socket = SocketPath.of(dialed);
+        String problem = context.threads().problemOfUnixSockets();
+        if (socket == null) {
             context.lookup().resolve(dialed, this::resolved);
+        } else if (problem == null) {
+            connect(new DomainSocketAddress(socket.path()), context.tls());
+        } else {
+            fail(problem);
         }
     }
 
@@ -117,13 +129,13 @@ final class Dialer {
     }
 
     /** Connects with TLS, or in plain text if {@code tls} is null. */
-    private void connect(InetSocketAddress address, @Nullable TlsEndpoint tls) {
+    private void connect(SocketAddress address, @Nullable TlsEndpoint tls) {
         TransportTiming timing = context.config().timing();
         TransportConfig config = context.config();
         Greeting greeting = new Greeting(
                 kind.code(), config.cluster(), config.self(), target.peer(), config.incarnation(), target.ownAddress());
         ChannelFuture connecting = context.threads()
-                .dialer(loop)
+                .dialer(loop, address)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timing.handshakeTimeoutMillis())
                 .handler(new ChannelInitializer<>() {
                     @Override
@@ -149,10 +161,10 @@ final class Dialer {
     }
 
     private final class HandshakeResult implements TlsHandshake.Events {
-        private final InetSocketAddress address;
+        private final SocketAddress address;
         private final TlsEndpoint tls;
 
-        private HandshakeResult(InetSocketAddress address, TlsEndpoint tls) {
+        private HandshakeResult(SocketAddress address, TlsEndpoint tls) {
             this.address = address;
             this.tls = tls;
         }
@@ -160,8 +172,7 @@ final class Dialer {
         @Override
         public @Nullable String check(ChannelHandlerContext ctx) {
             return tls.certificates()
-                    .problemOfMember(
-                            ctx.channel(), target.peer(), target.address().getHostString());
+                    .problemOfMember(ctx.channel(), target.peer(), SocketPath.hostOf(target.address()));
         }
 
         @Override

@@ -66,7 +66,8 @@ final class GreetingCheck {
                     RefusalReason.WRONG_RECEIVER,
                     "node " + greeting.sender() + " wants to reach node " + greeting.receiver() + ", but this is "
                             + self
-                            + "; correct the address of node " + greeting.receiver() + " in the peers of node "
+                            + "; this is harmless for a short time after a replacement at this address. Otherwise"
+                            + " correct the address of node " + greeting.receiver() + " in the peers of node "
                             + greeting.sender());
         }
         if (greeting.sender().isNone() || greeting.sender().equals(config.self())) {

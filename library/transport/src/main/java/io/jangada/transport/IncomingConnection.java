@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Frame;
@@ -17,6 +18,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.unix.DomainSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -60,7 +62,9 @@ final class IncomingConnection extends ByteToMessageDecoder {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         channelContext = ctx;
-        remote = String.valueOf(ctx.channel().remoteAddress());
+        remote = ctx.channel() instanceof DomainSocketChannel
+                ? "a Unix socket"
+                : String.valueOf(ctx.channel().remoteAddress());
         host = ctx.channel().remoteAddress() instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress()
                 : remote;
@@ -113,7 +117,8 @@ final class IncomingConnection extends ByteToMessageDecoder {
     }
 
     private void judge(ChannelHandlerContext ctx, Greeting greeting) {
-        announcedAddress = announcedAddress(ctx, greeting);
+        announcedAddress =
+                AddressText.announcedAddress(greeting.address(), ctx.channel().remoteAddress());
         GreetingCheck.Refusal refusal = rules.checkCertificate(ctx.channel(), greeting.sender(), announcedHost());
         if (refusal == null && greeting.isLookup()) {
             // The connection counts as a handshake until it is closed, which limits the number of look-ups.
@@ -140,13 +145,7 @@ final class IncomingConnection extends ByteToMessageDecoder {
     /** Returns the host that the peer reported, or the one from which it connected. */
     private String announcedHost() {
         InetSocketAddress announced = announcedAddress;
-        return announced == null ? host : announced.getHostString();
-    }
-
-    private static @Nullable InetSocketAddress announcedAddress(ChannelHandlerContext ctx, Greeting greeting) {
-        return ctx.channel().remoteAddress() instanceof InetSocketAddress from
-                ? AddressText.announcedAddress(greeting.address(), from.getAddress())
-                : null;
+        return announced == null ? host : SocketPath.hostOf(announced);
     }
 
     private void accept(ChannelHandlerContext ctx, Greeting greeting) {

@@ -1,15 +1,21 @@
 package io.jangada.transport;
 
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Greeting;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.unix.DomainSocketAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +62,9 @@ final class IncomingConnections {
      * @throws IOException with the listen address and what to do
      */
     InetSocketAddress listen(InetSocketAddress address) throws IOException {
-        InetSocketAddress wanted = resolved(address);
+        SocketAddress wanted = resolved(address);
         ChannelFuture bound = context.threads()
-                .listener()
+                .listener(wanted)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -77,10 +83,21 @@ final class IncomingConnections {
             throw cannotListen(address, TransportContext.describe(cause), cause);
         }
         context.threads().closeAtEnd(bound.channel());
-        return (InetSocketAddress) bound.channel().localAddress();
+        return bound.channel().localAddress() instanceof InetSocketAddress local ? local : address;
     }
 
-    private InetSocketAddress resolved(InetSocketAddress address) throws IOException {
+    private SocketAddress resolved(InetSocketAddress address) throws IOException {
+        SocketPath socket = SocketPath.of(address);
+        if (socket != null) {
+            // Netty would delete the file.
+            String problem = Files.exists(Path.of(socket.path()), LinkOption.NOFOLLOW_LINKS)
+                    ? "the file exists"
+                    : context.threads().problemOfUnixSockets();
+            if (problem != null) {
+                throw cannotListen(address, problem, null);
+            }
+            return new DomainSocketAddress(socket.path());
+        }
         if (!address.isUnresolved()) {
             return address;
         }
@@ -92,11 +109,11 @@ final class IncomingConnections {
     }
 
     private BindException cannotListen(InetSocketAddress wanted, String why, @Nullable Throwable cause) {
-        BindException failure = new BindException("cannot listen for peers on " + wanted.getHostString() + ":"
-                + wanted.getPort() + " (listen address of node "
-                + context.config().self() + "): " + why
-                + "; choose another address or port of this machine, and change it in the peers of the other"
-                + " nodes too");
+        BindException failure =
+                new BindException("cannot listen for peers on " + AddressText.of(wanted) + " (listen address of node "
+                        + context.config().self() + "): " + why
+                        + "; choose another address or port of this machine, and change it in the peers of the other"
+                        + " nodes too");
         failure.initCause(cause);
         return failure;
     }

@@ -107,7 +107,7 @@ final class MemberDirectory {
             logUnreadable(node, text, ": " + TransportContext.describe(e));
             return null;
         }
-        if (address == null || address.getPort() == 0) {
+        if (address == null || !AddressText.isDialable(address)) {
             logUnreadable(node, text, "");
             return null;
         }

@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.api.ClusterId;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
+import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.MalformedFrameException;
@@ -56,6 +57,10 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
     }
 
     private static Socket connect(InetSocketAddress node) throws IOException {
+        SocketPath path = SocketPath.of(node);
+        if (path != null) {
+            return BlockingUnixSocket.open(path, 2 * TIMEOUT_MILLIS);
+        }
         InetSocketAddress resolved = new InetSocketAddress(node.getHostString(), node.getPort());
         if (resolved.isUnresolved()) {
             throw new IOException("the host name is unknown");
@@ -76,12 +81,12 @@ public record MemberLookup(ClusterId cluster, Membership membership) {
         SSLSocket socket = (SSLSocket) credentials
                 .dialing()
                 .getSocketFactory()
-                .createSocket(plain, node.getHostString(), node.getPort(), true);
+                .createSocket(plain, SocketPath.hostOf(node), node.getPort(), true);
         socket.setEnabledProtocols(new String[] {"TLSv1.3"});
         socket.startHandshake();
         if (credentials.areVerified()) {
             X509Certificate certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
-            String problem = PeerCertificates.problemOfHost(certificate, node.getHostString());
+            String problem = PeerCertificates.problemOfHost(certificate, SocketPath.hostOf(node));
             problem = problem == null ? tls.problemOf(certificate) : problem;
             if (problem != null) {
                 throw new IOException(problem);

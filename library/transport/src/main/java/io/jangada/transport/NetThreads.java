@@ -13,18 +13,23 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,11 +71,23 @@ final class NetThreads {
         return group.next();
     }
 
-    Bootstrap dialer(EventLoop loop) {
-        return new Bootstrap().group(loop).channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class);
+    /** Returns why Unix sockets cannot be used, or null. */
+    @Nullable
+    String problemOfUnixSockets() {
+        return epoll ? null : "Unix sockets need Linux and the native epoll library of Netty";
     }
 
-    ServerBootstrap listener() {
+    Bootstrap dialer(EventLoop loop, SocketAddress address) {
+        Bootstrap dialer = new Bootstrap().group(loop);
+        return address instanceof DomainSocketAddress
+                ? dialer.channel(EpollDomainSocketChannel.class)
+                : dialer.channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class);
+    }
+
+    ServerBootstrap listener(SocketAddress address) {
+        if (address instanceof DomainSocketAddress) {
+            return new ServerBootstrap().group(group).channel(EpollServerDomainSocketChannel.class);
+        }
         return new ServerBootstrap()
                 .group(group)
                 .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)

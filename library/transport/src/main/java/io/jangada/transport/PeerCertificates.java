@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.tls.CertificateText;
 import io.jangada.transport.tls.HostNames;
 import io.jangada.transport.tls.Validity;
@@ -109,9 +110,9 @@ final class PeerCertificates {
     private @Nullable String problemOfNames(
             X509Certificate certificate, Collection<List<?>> names, NodeId peer, String host) {
         var known = directory.addressOf(peer);
-        String wanted = known == null ? host : known.getHostString();
+        String wanted = known == null ? host : SocketPath.hostOf(known);
         List<String> hosts = new ArrayList<>(List.of(wanted));
-        directory.alternativesOf(peer).forEach(address -> hosts.add(address.getHostString()));
+        directory.alternativesOf(peer).forEach(address -> hosts.add(SocketPath.hostOf(address)));
         if (names.stream().noneMatch(name -> hosts.stream().anyMatch(own -> HostNames.isHost(name, own)))) {
             return CertificateText.describe(certificate) + " is not valid for '" + wanted + "', the host of "
                     + nameOf(peer)

@@ -31,6 +31,8 @@ final class Peers {
         private volatile long lastActiveNanos;
 
         private @Nullable InetSocketAddress announcedAddress;
+        /** True if it has been a member since its last greeting. */
+        private boolean wasMember;
 
         private Peer(NodeId id) {
             this.id = id;
@@ -96,6 +98,7 @@ final class Peers {
         for (NodeId id : members) {
             Peer peer = peers.computeIfAbsent(id, this::newPeer);
             peer.member = true;
+            peer.wasMember = true;
             connect(peer);
         }
         for (Peer peer : peers.values()) {
@@ -103,10 +106,21 @@ final class Peers {
                 disconnectLater(peer);
             }
             PeerLink link = peer.link;
-            if (link != null) {
+            if (link != null && !peer.member && peer.wasMember && !link.isReady() && isOfMember(link, members)) {
+                // The node that has replaced this one would refuse each attempt with a warning.
+                peer.link = null;
+                link.close();
+            } else if (link != null) {
                 link.recheck();
             }
         }
+    }
+
+    /** Returns whether one of these members has the address of the link. */
+    private boolean isOfMember(PeerLink link, Set<NodeId> members) {
+        return members.stream()
+                .map(context.directory()::addressOf)
+                .anyMatch(address -> address != null && link.hasAddress(address));
     }
 
     /** Records a greeting with the address that the node reports. Returns false if there are too many unknown nodes. */
@@ -125,6 +139,7 @@ final class Peers {
             disconnectLater(peer);
         }
         peer.lastActiveNanos = System.nanoTime();
+        peer.wasMember = peer.member;
         if (announcedAddress != null) {
             peer.announcedAddress = announcedAddress;
         }

@@ -8,6 +8,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -136,6 +137,11 @@ public final class TcpTransport implements Transport {
     /** Answers each {@link MemberLookup} with the members of this node. Without this call, look-ups time out. */
     public void reportMembersOf(RaftNode<?> node) {
         incoming.lookups().answerFrom(node);
+    }
+
+    /** Returns whether this node is connected to the peer, or tries to connect. */
+    boolean hasLinkTo(NodeId peer) {
+        return peers.find(peer) != null;
     }
 
     /** Returns the counters since the start. */

@@ -4,6 +4,7 @@ import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.Greeting;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ public record TransportConfig(
         }
         peers = Map.copyOf(peers);
         for (Map.Entry<NodeId, InetSocketAddress> peer : peers.entrySet()) {
-            if (!peer.getKey().equals(self) && peer.getValue().getPort() == 0) {
+            if (!peer.getKey().equals(self) && !AddressText.isDialable(peer.getValue())) {
                 throw new IllegalArgumentException(
                         "peer " + peer.getKey() + " has port 0; use the port on which it listens");
             }
@@ -161,6 +162,6 @@ public record TransportConfig(
     String addressForPeers(InetSocketAddress local) {
         InetSocketAddress address = advertised == null ? peers.getOrDefault(self, listen) : advertised;
         String text = AddressText.of(address, address.getPort() == 0 ? local.getPort() : address.getPort());
-        return text.length() <= Greeting.MAX_ADDRESS_BYTES ? text : "";
+        return text.getBytes(StandardCharsets.UTF_8).length <= Greeting.MAX_ADDRESS_BYTES ? text : "";
     }
 }

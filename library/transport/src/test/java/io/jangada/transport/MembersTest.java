@@ -147,6 +147,21 @@ class MembersTest {
         }
     }
 
+    @Test
+    void aStoppedMemberIsNotDialedAtTheAddressOfItsReplacement() throws Exception {
+        try (TcpTransport t1 = alone(N1, new Recorder())) {
+            MemberInfo stopped;
+            try (TcpTransport t2 = alone(N2, new Recorder())) {
+                stopped = at(t2);
+            }
+            t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), N2, stopped)));
+            log.await("cannot connect to node 2");
+            t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), NodeId.of(3), stopped)));
+            assertThat(t1.hasLinkTo(N2)).isFalse();
+            assertThat(t1.hasLinkTo(NodeId.of(3))).isTrue();
+        }
+    }
+
     /** Neither node keeps its connection only because the other one does. */
     @Test
     void twoNodesThatAreNoLongerMembersDisconnect() throws Exception {

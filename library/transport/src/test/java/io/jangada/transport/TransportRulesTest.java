@@ -140,12 +140,14 @@ class TransportRulesTest {
 
     @Test
     void aWildcardAddressBecomesTheSourceAddress() {
-        InetAddress from = InetAddress.getLoopbackAddress();
+        InetSocketAddress from = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
         assertThat(AddressText.announcedAddress("0.0.0.0:7000", from)).isEqualTo(Net.at(7_000));
         assertThat(AddressText.announcedAddress("[::]:7000", from)).isEqualTo(Net.at(7_000));
         assertThat(AddressText.announcedAddress("n1:7000", from))
                 .isEqualTo(InetSocketAddress.createUnresolved("n1", 7_000));
         assertThat(AddressText.announcedAddress("", from)).isNull();
+        assertThat(AddressText.announcedAddress("unix:///run/a", from)).isNull();
+        assertThat(AddressText.announcedAddress("[unix:///run/a]:0", from)).isNull();
     }
 
     @Test

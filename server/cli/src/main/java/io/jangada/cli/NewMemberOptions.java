@@ -60,13 +60,13 @@ final class NewMemberOptions {
         HttpUrl client = others.stream()
                 .flatMap(member -> member.getClientUrlsList().stream())
                 .map(HttpUrl::parse)
+                .filter(url -> !url.isSocket())
                 .max(Comparator.comparing(HttpUrl::secure))
                 .orElse(peer);
         List<String> flags = new ArrayList<>();
         flags.add("  jangada server --name " + name + " --initial-cluster-state existing");
         flags.add("--initial-cluster " + initialCluster(request, others));
-        flags.add("--listen-peer-urls " + peer + " --listen-client-urls "
-                + new HttpUrl(client.secure(), peer.host(), clientPort(peer, client)));
+        flags.add("--listen-peer-urls " + peer + " --listen-client-urls " + clientUrl(peer, client));
         String files = "certs/" + name;
         if (peer.secure()) {
             flags.add("--peer-cert-file " + files + ".crt --peer-key-file " + files
@@ -86,10 +86,16 @@ final class NewMemberOptions {
                         + (peer.secure() || client.secure() ? " Check the paths of the certificates." : ""));
     }
 
-    /** Returns the port of the other members. On their machine, it returns the one before the peer port. */
-    private static int clientPort(HttpUrl peer, HttpUrl otherClient) {
+    /**
+     * Returns a URL with the port of the other members. On their machine, it has the port before the peer port, or is a
+     * socket next to the one for peers.
+     */
+    private static HttpUrl clientUrl(HttpUrl peer, HttpUrl otherClient) {
+        if (peer.isSocket()) {
+            return new HttpUrl(otherClient.secure(), peer.host() + ".clients", peer.port());
+        }
         boolean taken = otherClient.host().equals(peer.host()) || otherClient.port() == peer.port();
-        return taken ? peer.port() - 1 : otherClient.port();
+        return new HttpUrl(otherClient.secure(), peer.host(), taken ? peer.port() - 1 : otherClient.port());
     }
 
     /** Lists a replaced member by its ID if it has the name of the new one. */

@@ -75,12 +75,12 @@ record NodeFactory(
         MovedMembers moved = new MovedMembers(config);
         Jangada<KvResponse> node = Jangada.builder(store)
                 .cluster(identity.cluster())
-                .self(identity.self(), config.advertisePeerUrl().authority())
-                .listen(config.listenPeerUrl().authority())
+                .self(identity.self(), config.advertisePeerUrl().address())
+                .listen(config.listenPeerUrl().address())
                 .membership(identity.initial())
                 .addressReader(text -> MemberAddress.tryParse(text)
                         .map(address -> moved.peerUrls(address.name(), address.peerUrls()).stream()
-                                .map(HttpUrl::authority)
+                                .map(HttpUrl::address)
                                 .collect(Collectors.joining(",")))
                         .orElse(null))
                 .whenDisowned(whenDisowned)
@@ -93,7 +93,7 @@ record NodeFactory(
                 .diskReserve(config.storage().reserveBytes())
                 .snapshotLimits(new SnapshotLimits(
                         config.storage().catchUpEntries(), limits.maxChunkBytes(), limits.bytesPerSecond()));
-        config.listenPeerUrls().stream().skip(1).forEach(url -> node.alsoListen(url.authority()));
+        config.listenPeerUrls().stream().skip(1).forEach(url -> node.alsoListen(url.address()));
         data.placeLog(node);
         if (tls != null) {
             node.tls(tls);

@@ -156,7 +156,7 @@ class ListenersTest {
         MemberAddress address = new MemberAddress(
                 "n".repeat(255),
                 List.of(new HttpUrl("a", 1)),
-                List.of(HttpUrl.parseClientInput("unixs:///run/a"), new HttpUrl("a", 2)));
+                List.of(HttpUrl.parseInput("unixs:///run/a"), new HttpUrl("a", 2)));
         assertThat(MemberAddress.parse(address.text())).isEqualTo(address);
         assertThat(address.text().split(" ", -1))
                 .contains("peers=http://a:1", "clients=http://a:2")

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.Function;
 
 /**
  * The description of a member that the membership stores as its address
@@ -23,8 +22,9 @@ import java.util.function.Function;
  * <p>Commit cb6540c cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains all
  * peer URLs with {@code http}, and {@code secure-peers} the actual ones.
  *
- * <p>Released versions read neither Unix sockets nor names of more than 64 characters. So sockets are in
- * {@code socket-clients}, and a long name is in {@code full-name}, with an abbreviation in {@code name}.
+ * <p>Released versions read neither Unix sockets nor names of more than 64 characters. So sockets for clients are in
+ * {@code socket-clients}. If a peer URL is a socket, {@code socket-peers} contains all peer URLs, and {@code peers} the
+ * others, or one with port 0. A long name is in {@code full-name}, with an abbreviation in {@code name}.
  *
  * @param name the name; empty for a member that was added but not started yet
  * @param peerUrls the addresses for other members; there is at least one, and they are tried in turn
@@ -44,6 +44,7 @@ public record MemberAddress(
     private static final String SECURE_CLIENTS = "secure-clients";
 
     private static final String SOCKET_CLIENTS = "socket-clients";
+    private static final String SOCKET_PEERS = "socket-peers";
     private static final String FULL_NAME = "full-name";
     private static final int MAX_SHORT_NAME_CHARS = 64;
 
@@ -88,11 +89,13 @@ public record MemberAddress(
         }
         List<HttpUrl> plainPeers = new ArrayList<>();
         for (HttpUrl url : peerUrls) {
-            plainPeers.add(new HttpUrl(url.host(), url.port()));
+            if (!url.isSocket()) {
+                plainPeers.add(new HttpUrl(url.host(), url.port()));
+            }
         }
-        text.append(PEERS).append('=').append(join(plainPeers));
+        text.append(PEERS).append('=').append(plainPeers.isEmpty() ? "http://localhost:0" : join(plainPeers));
         if (!plainPeers.equals(peerUrls)) {
-            text.append(' ').append(SECURE_PEERS).append('=').append(join(peerUrls));
+            append(text, plainPeers.size() < peerUrls.size() ? SOCKET_PEERS : SECURE_PEERS, peerUrls);
         }
         append(text, CLIENTS, select(clientUrls, false));
         append(text, SECURE_CLIENTS, select(clientUrls, true));
@@ -132,10 +135,11 @@ public record MemberAddress(
         }
         List<HttpUrl> clients = urls(fields.getOrDefault(CLIENTS, ""));
         clients.addAll(urls(fields.getOrDefault(SECURE_CLIENTS, "")));
-        clients.addAll(urls(fields.getOrDefault(SOCKET_CLIENTS, ""), HttpUrl::parseClientInput));
+        clients.addAll(urls(fields.getOrDefault(SOCKET_CLIENTS, "")));
         return new MemberAddress(
                 fields.getOrDefault(FULL_NAME, fields.getOrDefault(NAME, "")),
-                urls(fields.getOrDefault(SECURE_PEERS, fields.getOrDefault(PEERS, ""))),
+                urls(fields.getOrDefault(
+                        SOCKET_PEERS, fields.getOrDefault(SECURE_PEERS, fields.getOrDefault(PEERS, "")))),
                 clients,
                 (int) number(fields, LEVEL, 9),
                 number(fields, MAX_INDEX_BYTES, 18));
@@ -159,14 +163,10 @@ public record MemberAddress(
     }
 
     private static List<HttpUrl> urls(String text) {
-        return urls(text, HttpUrl::parse);
-    }
-
-    private static List<HttpUrl> urls(String text, Function<String, HttpUrl> parser) {
         List<HttpUrl> urls = new ArrayList<>();
         for (String url : text.split(",", -1)) {
             if (!url.isEmpty()) {
-                urls.add(parser.apply(url));
+                urls.add(HttpUrl.parse(url));
             }
         }
         return urls;

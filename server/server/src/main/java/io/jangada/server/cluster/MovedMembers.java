@@ -30,10 +30,9 @@ public record MovedMembers(ServerConfig config) {
     public void warnIfUnreachable(NodeId self, Membership membership) {
         List<HttpUrl> stored = Member.of(self, membership).peerUrls();
         boolean reached = stored.stream()
-                .anyMatch(
-                        url -> url.authority().equals(config.advertisePeerUrl().authority())
-                                || config.listenPeerUrls().stream()
-                                        .anyMatch(own -> own.authority().equals(url.authority())));
+                .anyMatch(url -> url.address().equals(config.advertisePeerUrl().address())
+                        || config.listenPeerUrls().stream()
+                                .anyMatch(own -> own.address().equals(url.address())));
         if (!reached && !stored.isEmpty() && membership.members().size() > 1 && !config.membersMoved()) {
             LOG.warn(
                     "the other members connect to {}, but the peer URL of this member is {}. If only this member has"

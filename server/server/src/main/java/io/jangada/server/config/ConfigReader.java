@@ -80,9 +80,9 @@ public final class ConfigReader {
         ClientListeners listeners = listeners(tls);
         List<HttpUrl> advertised = LocalAddress.reachable(
                 given(Setting.ADVERTISE_CLIENT_URLS)
-                        ? urls(Setting.ADVERTISE_CLIENT_URLS, HttpUrl::parseClientInput)
+                        ? urls(Setting.ADVERTISE_CLIENT_URLS, HttpUrl::parseInput)
                         : listeners.clientUrls());
-        List<HttpUrl> listenPeers = urls(Setting.LISTEN_PEER_URLS, InitialCluster::peerUrl);
+        List<HttpUrl> listenPeers = urls(Setting.LISTEN_PEER_URLS, HttpUrl::parseInput);
         requireDistinct(listeners, listenPeers);
         Path dataDir = parse(
                 Setting.DATA_DIR, given(Setting.DATA_DIR) ? text(Setting.DATA_DIR) : name + ".jangada", this::path);
@@ -103,7 +103,7 @@ public final class ConfigReader {
                 advertisedPeer,
                 new ServerConfig.StartMode(atFirstStart(dataDir, this::joins, () -> false), moved),
                 initial.members(),
-                given(Setting.JOIN) ? urls(Setting.JOIN, HttpUrl::parseInput) : List.of(),
+                given(Setting.JOIN) ? urls(Setting.JOIN, ConfigReader::joinUrl) : List.of(),
                 text(Setting.INITIAL_CLUSTER_TOKEN),
                 timing(),
                 limits(dataDir),
@@ -136,6 +136,15 @@ public final class ConfigReader {
         }
     }
 
+    private static HttpUrl joinUrl(String text) {
+        HttpUrl url = HttpUrl.parseInput(text);
+        if (url.isSocket()) {
+            throw new IllegalArgumentException(
+                    "it cannot be a Unix socket. Use --initial-cluster with --initial-cluster-state existing");
+        }
+        return url;
+    }
+
     private @Nullable Path walDir(Path dataDir) {
         if (!given(Setting.WAL_DIR)) {
             return null;
@@ -154,7 +163,7 @@ public final class ConfigReader {
         // In etcd, 0 means no limit.
         long streams = number(Setting.MAX_CONCURRENT_STREAMS, 0, 0xFFFF_FFFFL);
         return new ClientListeners(
-                urls(Setting.LISTEN_CLIENT_URLS, HttpUrl::parseClientInput),
+                urls(Setting.LISTEN_CLIENT_URLS, HttpUrl::parseInput),
                 optionalUrls(Setting.LISTEN_CLIENT_HTTP_URLS),
                 optionalUrls(Setting.LISTEN_METRICS_URLS),
                 streams == 0 ? ClientListeners.MAX_STREAMS : (int) Math.min(streams, ClientListeners.MAX_STREAMS),
@@ -162,7 +171,7 @@ public final class ConfigReader {
     }
 
     private List<HttpUrl> optionalUrls(Setting setting) {
-        return given(setting) ? urls(setting, HttpUrl::parseClientInput) : List.of();
+        return given(setting) ? urls(setting, HttpUrl::parseInput) : List.of();
     }
 
     private void requireDistinct(ClientListeners listeners, List<HttpUrl> listenPeers) {
@@ -171,7 +180,7 @@ public final class ConfigReader {
         Map<String, Setting> used = new HashMap<>();
         all.forEach((setting, urls) -> {
             for (HttpUrl url : urls) {
-                Setting other = url.port() == 0 ? null : used.put(url.authority(), setting);
+                Setting other = url.port() == 0 ? null : used.put(url.address(), setting);
                 if (other != null) {
                     throw invalid(
                             setting, url.authority() + " is already in " + other.flag() + ". Choose another address");

@@ -2,11 +2,13 @@ package io.jangada.server.config;
 
 import io.jangada.api.internal.SafeText;
 import io.jangada.transport.address.HostAndPort;
+import io.jangada.transport.address.SocketPath;
+import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /**
  * A URL in the form {@code http://host:port} or {@code https://host:port}, as in etcd's flags. With port 0, the system
- * chooses a free port. An address for clients can also be a Unix socket: {@code unix://path} or {@code unixs://path}.
+ * chooses a free port. It can also be a Unix socket: {@code unix://path} or {@code unixs://path}.
  *
  * @param secure whether connections use TLS
  * @param host the host, or the path of a Unix socket
@@ -31,6 +33,15 @@ public record HttpUrl(boolean secure, String host, int port) {
      * @throws IllegalArgumentException if the text is not such a URL; the message contains an example
      */
     public static HttpUrl parse(String text) {
+        if (text.matches("(?s)unixs?:/.*")) {
+            // As in other URLs without a host, unix:/run/a is the same as unix:///run/a.
+            String path = text.replaceFirst("unixs?:(//)?", "");
+            if (path.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "'" + text + "' has no path. Write one like unix:///run/jangada.sock");
+            }
+            return new HttpUrl(text.startsWith("unixs"), path, NO_PORT);
+        }
         boolean secure = text.startsWith(SECURE_SCHEME);
         if (!secure && !text.startsWith(SCHEME)) {
             throw wrong(text);
@@ -53,27 +64,7 @@ public record HttpUrl(boolean secure, String host, int port) {
      * @throws IllegalArgumentException if the text is not such a URL; the message contains an example
      */
     public static HttpUrl parseInput(String text) {
-        return checked(parse(text), text);
-    }
-
-    /** Parses a URL as {@link #parseInput} does, but also accepts a Unix socket. */
-    public static HttpUrl parseClientInput(String text) {
-        if (!namesSocket(text)) {
-            return parseInput(text);
-        }
-        String path = text.substring(text.indexOf("://") + "://".length());
-        if (path.isEmpty()) {
-            throw new IllegalArgumentException("'" + text + "' has no path. Write one like unix:///run/jangada.sock");
-        }
-        return checked(new HttpUrl(text.startsWith(SECURE_SOCKET_SCHEME), path, NO_PORT), text);
-    }
-
-    /** Returns whether the text starts with the scheme of a Unix socket. */
-    static boolean namesSocket(String text) {
-        return text.startsWith(SOCKET_SCHEME) || text.startsWith(SECURE_SOCKET_SCHEME);
-    }
-
-    private static HttpUrl checked(HttpUrl url, String text) {
+        HttpUrl url = parse(text);
         // Spaces and commas separate the parts of a member's description.
         if (url.host.length() > MAX_HOST_CHARS
                 || url.host.codePoints().anyMatch(c -> c == ',' || Character.isSpaceChar(c) || SafeText.isUnsafe(c))) {
@@ -94,6 +85,16 @@ public record HttpUrl(boolean secure, String host, int port) {
     /** Returns {@code host:port}, or the path of a Unix socket. */
     public String authority() {
         return isSocket() ? host : host + ":" + port;
+    }
+
+    /** Returns the address in the form of the library: {@code host:port} or {@code unix://path}. */
+    public String address() {
+        return isSocket() ? new SocketPath(host).toString() : authority();
+    }
+
+    /** Returns the address for the transport, without a lookup of its name. */
+    public InetSocketAddress unresolved() {
+        return isSocket() ? new SocketPath(host).address() : new HostAndPort(host, port).unresolved();
     }
 
     /** Returns the host without the brackets of an IPv6 address. */

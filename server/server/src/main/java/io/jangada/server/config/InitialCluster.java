@@ -35,7 +35,7 @@ record InitialCluster(InitialMember self, List<InitialMember> members) {
 
     static InitialCluster read(ConfigReader values, String name, List<HttpUrl> listenPeers) {
         List<HttpUrl> advertised = values.given(Setting.INITIAL_ADVERTISE_PEER_URLS)
-                ? values.urls(Setting.INITIAL_ADVERTISE_PEER_URLS, InitialCluster::peerUrl)
+                ? values.urls(Setting.INITIAL_ADVERTISE_PEER_URLS, HttpUrl::parseInput)
                 : List.of();
         if (!values.given(Setting.INITIAL_CLUSTER)) {
             return advertised.isEmpty() ? alone(name, listenPeers) : of(new InitialMember(name, advertised));
@@ -66,15 +66,6 @@ record InitialCluster(InitialMember self, List<InitialMember> members) {
         return new InitialCluster(new InitialMember(name, List.copyOf(own)), members);
     }
 
-    /** Parses the URL of a member. */
-    static HttpUrl peerUrl(String text) {
-        if (HttpUrl.namesSocket(text)) {
-            throw new IllegalArgumentException(
-                    "members connect to each other only over TCP. Use a URL like http://127.0.0.1:2380");
-        }
-        return HttpUrl.parseInput(text);
-    }
-
     private static Map<String, List<HttpUrl>> peers(String text) {
         Map<String, List<HttpUrl>> named = new LinkedHashMap<>();
         Set<HttpUrl> all = new HashSet<>();
@@ -87,7 +78,7 @@ record InitialCluster(InitialMember self, List<InitialMember> members) {
             if (!MemberName.isValid(name)) {
                 throw new IllegalArgumentException("'" + name + "' is not a name of " + MemberName.RULE);
             }
-            HttpUrl url = peerUrl(part.substring(equals + 1));
+            HttpUrl url = HttpUrl.parseInput(part.substring(equals + 1));
             if (!all.add(url)) {
                 throw new IllegalArgumentException("two members have the same peer URL");
             }
@@ -106,6 +97,7 @@ record InitialCluster(InitialMember self, List<InitialMember> members) {
         try {
             return one.secure() == other.secure()
                     && one.port() == other.port()
+                    && !one.isSocket()
                     && !Collections.disjoint(
                             List.of(InetAddress.getAllByName(one.bareHost())),
                             List.of(InetAddress.getAllByName(other.bareHost())));

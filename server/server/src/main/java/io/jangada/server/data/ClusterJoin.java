@@ -20,7 +20,6 @@ import io.jangada.server.config.StartException;
 import io.jangada.transport.MemberLookup;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -92,9 +91,8 @@ final class ClusterJoin {
             reached = false;
             for (HttpUrl url : urls) {
                 try {
-                    InetSocketAddress address = InetSocketAddress.createUnresolved(url.bareHost(), url.port());
-                    MemberLookup found =
-                            MemberLookup.ask(address, config.advertisePeerUrl().authority(), tls);
+                    MemberLookup found = MemberLookup.ask(
+                            url.unresolved(), config.advertisePeerUrl().address(), tls);
                     return findSelf(found.cluster(), listed(found.membership()));
                 } catch (IOException e) {
                     reached |= e instanceof SocketTimeoutException;
@@ -169,7 +167,7 @@ final class ClusterJoin {
         // During a replacement, the old voter and the new learner can have the same URL.
         Listed self = members.stream()
                 .filter(member ->
-                        member.peerUrls().stream().map(HttpUrl::authority).anyMatch(own.authority()::equals))
+                        member.peerUrls().stream().map(HttpUrl::address).anyMatch(own.address()::equals))
                 .reduce((one, other) -> one.mayHaveVoted() ? other : one)
                 .orElseThrow(() -> new StartException("the cluster has no member with the peer URL " + own
                         + " (--initial-advertise-peer-urls or --listen-peer-urls). Add it first: jangada member add "

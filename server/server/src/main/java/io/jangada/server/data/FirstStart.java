@@ -83,7 +83,7 @@ final class FirstStart {
     private static Set<String> addresses(Membership membership) {
         return membership.members().stream()
                 .map(node -> Member.of(node, membership))
-                .flatMap(member -> member.peerUrls().stream().map(url -> member.name() + "=" + url.authority()))
+                .flatMap(member -> member.peerUrls().stream().map(url -> member.name() + "=" + url.address()))
                 .collect(Collectors.toSet());
     }
 

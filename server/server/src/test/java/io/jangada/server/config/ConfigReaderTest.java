@@ -260,7 +260,7 @@ class ConfigReaderTest {
             TLS_MIN_VERSION    | TLS1.1                    | it must be one of TLS1.2, TLS1.3
             LISTEN_CLIENT_URLS | http://127.0.0.1:99999    | is not a URL
             LISTEN_PEER_URLS   | http://a:1,https://b:2    | it mixes http:// and https://
-            LISTEN_PEER_URLS   | unix://peers              | only over TCP
+            JOIN               | unix://clients            | cannot be a Unix socket
             LISTEN_CLIENT_URLS | unix://                   | has no path
             LISTEN_METRICS_URLS | http://127.0.0.1:2379    | is already in --listen-client-urls
             LISTEN_METRICS_URLS | https://127.0.0.1:2381   | needs a certificate

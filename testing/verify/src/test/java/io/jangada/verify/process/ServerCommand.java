@@ -34,6 +34,13 @@ public final class ServerCommand {
         return command;
     }
 
+    /** Returns the command {@code etcd} with these flags. */
+    public static List<String> etcd(String... flags) {
+        List<String> command = server(List.of(), List.of(flags));
+        command.set(command.indexOf(SERVER_MAIN), "io.jangada.server.command.EtcdMain");
+        return command;
+    }
+
     /** Returns the command of {@code jangada} with these arguments, for tests that need a process of its own. */
     public static List<String> jangada(String... words) {
         String classPath = packaged("cli").map(Path::toString).orElseGet(ServerCommand::testClassPath);
