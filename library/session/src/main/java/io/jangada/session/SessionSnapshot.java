@@ -1,11 +1,15 @@
 package io.jangada.session;
 
+import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -32,10 +36,14 @@ import java.util.List;
  * </pre>
  *
  * All numbers are big endian. The encoding has no checksum, because the snapshot store has one.
+ *
+ * <p>If the snapshot of a {@link DurableStateMachine} has files, the table is a further file, {@link #TABLE_FILE}. The
+ * snapshots of other state machines are always streams, because released versions read only those.
  */
 final class SessionSnapshot implements StateSnapshot {
     static final int MAGIC = 0x4A534553;
     static final byte VERSION = 1;
+    static final String TABLE_FILE = "jangada-sessions";
 
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -44,8 +52,10 @@ final class SessionSnapshot implements StateSnapshot {
     private final long logTimeMillis;
     private final List<SessionTable.Row> sessions;
     private final StateSnapshot inner;
+    private final boolean durable;
 
-    SessionSnapshot(SessionLimits initialLimits, SessionTable table, StateSnapshot inner) {
+    SessionSnapshot(SessionLimits initialLimits, SessionTable table, StateSnapshot inner, boolean durable) {
+        this.durable = durable;
         this.initialLimits = initialLimits;
         this.limits = table.limits();
         this.logTimeMillis = table.logTimeMillis();
@@ -54,7 +64,32 @@ final class SessionSnapshot implements StateSnapshot {
     }
 
     @Override
+    public List<StateFile> files() throws IOException {
+        List<StateFile> files = new ArrayList<>(durable ? inner.files() : List.of());
+        if (files.stream().anyMatch(file -> file.name().equals(TABLE_FILE))) {
+            throw new IOException("Cannot add the session table to the snapshot: it has a file named " + TABLE_FILE
+                    + ". Give that file another name");
+        }
+        if (!files.isEmpty()) {
+            ByteArrayOutputStream table = new ByteArrayOutputStream();
+            writeTable(table);
+            files.add(StateFile.of(TABLE_FILE, table.toByteArray()));
+        }
+        return files;
+    }
+
+    @Override
     public void writeTo(OutputStream out) throws IOException {
+        writeTable(out);
+        WatchedStream state = new WatchedStream(out);
+        inner.writeTo(state);
+        if (!durable && !state.hasBytes && !inner.files().isEmpty()) {
+            throw new IOException("Cannot take a snapshot with sessions: the state consists of files, and writeTo()"
+                    + " writes nothing. Write the state there too, or implement DurableStateMachine");
+        }
+    }
+
+    private void writeTable(OutputStream out) throws IOException {
         DataOutputStream data = new DataOutputStream(new BufferedOutputStream(out, BUFFER_BYTES));
         data.writeInt(MAGIC);
         data.writeByte(VERSION);
@@ -67,7 +102,6 @@ final class SessionSnapshot implements StateSnapshot {
             write(each.session(), data);
         }
         data.flush();
-        inner.writeTo(out);
     }
 
     private static byte[] bytes(SessionLimits limits) {
@@ -91,5 +125,26 @@ final class SessionSnapshot implements StateSnapshot {
     @Override
     public void close() {
         inner.close();
+    }
+
+    /** Records whether any byte is written. */
+    private static final class WatchedStream extends FilterOutputStream {
+        boolean hasBytes;
+
+        WatchedStream(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            hasBytes = true;
+            out.write(value);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            hasBytes |= length > 0;
+            out.write(bytes, offset, length);
+        }
     }
 }

@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
  * wrapped state machine.
  */
 final class SessionSnapshotReader {
+    static final String NO_TABLE = "The snapshot does not start with a session table. Probably it was taken before the"
+            + " state machine was wrapped in a SessionStateMachine. Wrap it before the first command of the group";
+
     private final SessionLimits initialLimits;
     private final DataInputStream in;
 
@@ -32,22 +35,14 @@ final class SessionSnapshotReader {
     private SessionTable table() throws IOException {
         int magic = in.readInt();
         if (magic != SessionSnapshot.MAGIC) {
-            throw new SessionFormatException(
-                    "The snapshot does not start with a session table. Probably it was taken before the state machine"
-                            + " was wrapped in a SessionStateMachine. Wrap it before the first command of the group");
+            throw new SessionFormatException(NO_TABLE);
         }
         byte version = in.readByte();
         if (version != SessionSnapshot.VERSION) {
             throw new SessionFormatException("The session table in the snapshot has version " + version
                     + ", but this program knows only version " + SessionSnapshot.VERSION);
         }
-        SessionLimits initial = limits();
-        if (!initial.equals(initialLimits)) {
-            throw new SessionFormatException(
-                    "The group started with " + initial + ", but the SessionStateMachine of this node with "
-                            + initialLimits + ". Use the limits of the group on all nodes. To change them, propose"
-                            + " SessionCommand.setLimits");
-        }
+        requireSameStart(limits(), initialLimits);
         SessionLimits limits = limits();
         long logTimeMillis = between("log time", in.readLong(), 0, SessionCommand.MAX_NOW_MILLIS);
         SessionTable table = new SessionTable(limits, logTimeMillis);
@@ -63,6 +58,16 @@ final class SessionSnapshotReader {
             }
         }
         return table;
+    }
+
+    /** Checks that this node has the initial limits of its group. */
+    static void requireSameStart(SessionLimits ofGroup, SessionLimits ofNode) throws SessionFormatException {
+        if (!ofGroup.equals(ofNode)) {
+            throw new SessionFormatException(
+                    "The group started with " + ofGroup + ", but the SessionStateMachine of this node with " + ofNode
+                            + ". Use the limits of the group on all nodes. To change them, propose"
+                            + " SessionCommand.setLimits");
+        }
     }
 
     private SessionState session(long lastUsedMillis) throws IOException {

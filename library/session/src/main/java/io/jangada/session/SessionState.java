@@ -14,11 +14,16 @@ final class SessionState {
 
     private static final long[] NO_SEQUENCES = {};
     private static final byte[][] NO_RESULTS = {};
+    private static final byte[] RELEASED = {};
 
     private long lastUsedMillis;
     private long acknowledged;
     private long[] sequences = NO_SEQUENCES;
     private byte[][] results = NO_RESULTS;
+
+    /** The index of the oldest result in the arrays. With it, an acknowledgement need not move the later results. */
+    private int first;
+
     private int count;
 
     SessionState(long lastUsedMillis, long acknowledged) {
@@ -46,30 +51,35 @@ final class SessionState {
 
     /** Returns the position of the result with this sequence number, or a negative number if there is none. */
     int find(long sequence) {
-        return Arrays.binarySearch(sequences, 0, count, sequence);
+        int index = Arrays.binarySearch(sequences, first, first + count, sequence);
+        return index >= 0 ? index - first : index + first;
     }
 
     long sequenceAt(int position) {
-        return sequences[position];
+        return sequences[first + position];
     }
 
     byte[] resultAt(int position) {
-        return results[position];
+        return results[first + position];
     }
 
     /** Stores a result. Its sequence number must be new. It is usually the highest, so that nothing is moved. */
     void store(long sequence, byte[] result) {
-        if (count == sequences.length) {
-            int capacity = count == 0 ? 1 : Math.addExact(count, count);
-            sequences = Arrays.copyOf(sequences, capacity);
-            results = Arrays.copyOf(results, capacity);
+        if (first + count == sequences.length) {
+            resize(count == 0 ? 1 : Math.addExact(count, count));
         }
-        int position = -find(sequence) - 1;
-        System.arraycopy(sequences, position, sequences, position + 1, count - position);
-        System.arraycopy(results, position, results, position + 1, count - position);
-        sequences[position] = sequence;
-        results[position] = result;
+        int index = first - find(sequence) - 1;
+        System.arraycopy(sequences, index, sequences, index + 1, first + count - index);
+        System.arraycopy(results, index, results, index + 1, first + count - index);
+        sequences[index] = sequence;
+        results[index] = result;
         count++;
+    }
+
+    private void resize(int capacity) {
+        sequences = capacity == 0 ? NO_SEQUENCES : Arrays.copyOfRange(sequences, first, first + capacity);
+        results = capacity == 0 ? NO_RESULTS : Arrays.copyOfRange(results, first, first + capacity);
+        first = 0;
     }
 
     /**
@@ -81,27 +91,22 @@ final class SessionState {
             return 0;
         }
         acknowledged = upTo;
-        int removed = 0;
         long freed = 0;
-        while (removed < count && sequences[removed] <= upTo) {
-            freed += costOf(results[removed]);
-            removed++;
+        while (count > 0 && sequences[first] <= upTo) {
+            freed += costOf(results[first]);
+            results[first++] = RELEASED;
+            count--;
         }
-        if (removed == count) {
-            sequences = NO_SEQUENCES;
-            results = NO_RESULTS;
-        } else if (removed > 0) {
-            sequences = Arrays.copyOfRange(sequences, removed, count);
-            results = Arrays.copyOfRange(results, removed, count);
+        if (count <= sequences.length / 4) {
+            resize(count);
         }
-        count -= removed;
         return freed;
     }
 
     long cost() {
         long cost = 0;
         for (int position = 0; position < count; position++) {
-            cost += costOf(results[position]);
+            cost += costOf(resultAt(position));
         }
         return cost;
     }
@@ -114,8 +119,8 @@ final class SessionState {
     SessionState copy() {
         SessionState copy = new SessionState(lastUsedMillis, acknowledged);
         if (count > 0) {
-            copy.sequences = Arrays.copyOf(sequences, count);
-            copy.results = Arrays.copyOf(results, count);
+            copy.sequences = Arrays.copyOfRange(sequences, first, first + count);
+            copy.results = Arrays.copyOfRange(results, first, first + count);
             copy.count = count;
         }
         return copy;

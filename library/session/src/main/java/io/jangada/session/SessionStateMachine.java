@@ -1,12 +1,18 @@
 package io.jangada.session;
 
+import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.Membership;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a state machine, so that the commands of a {@link Session} take effect exactly once (Raft thesis, §6.3).
@@ -23,8 +29,8 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>Wrap the state machine on all nodes, with equal limits, and before the first command of the group.
- *   <li>The state must be in memory, so that {@link StateMachine#lastApplied} returns 0. The session table is in memory
- *       too, and both must be restored from the same log index.
+ *   <li>A state machine with durable storage of its own must be a {@link DurableStateMachine}, which stores the session
+ *       table with its data. For any other, {@link StateMachine#lastApplied} must return 0.
  *   <li>A {@link io.jangada.api.BatchingStateMachine} gets one command at a time, because the size of each result
  *       decides whether the next command is executed.
  *   <li>The node calls the methods of {@link StateMachine} on one thread. Call the other methods on the same thread,
@@ -37,7 +43,12 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
     private final StateMachine<R> inner;
     private final ResultCodec<R> codec;
     private final SessionLimits initialLimits;
+    private final @Nullable DurableStateMachine<R> durable;
     private SessionTable table;
+
+    /** The changes of the table since the previous commit; null if the state is in memory. */
+    private @Nullable SessionRecords changes;
+
     private boolean knownToBeInMemory;
 
     /** Wraps a state machine, with {@link SessionLimits#DEFAULT}. */
@@ -50,25 +61,49 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
      *
      * @param limits the initial limits of the group: the same on all nodes and in all releases of your program. To
      *     change the limits of a running group, propose {@link SessionCommand#setLimits}
-     * @throws IllegalArgumentException if the state machine has durable storage of its own
+     * @throws IllegalArgumentException if the state machine has durable storage of its own, but is no
+     *     {@link DurableStateMachine}
+     * @throws UncheckedIOException if the stored session table is unreadable or does not fit the stored data
      */
     public SessionStateMachine(StateMachine<R> inner, ResultCodec<R> codec, SessionLimits limits) {
-        long stored = inner.lastApplied();
-        if (stored != 0) {
-            throw new IllegalArgumentException(durable(inner, stored));
-        }
         this.inner = inner;
         this.codec = codec;
         this.initialLimits = limits;
-        this.table = new SessionTable(limits, 0);
+        this.durable = inner instanceof DurableStateMachine<R> storage ? storage : null;
+        long stored = inner.lastApplied();
+        if (durable != null) {
+            this.table = storedTable(durable, stored, limits);
+            this.changes = table.recordChanges();
+        } else if (stored == 0) {
+            this.table = new SessionTable(limits, 0);
+        } else {
+            throw new IllegalArgumentException(cannotStoreSessions(inner, stored));
+        }
     }
 
-    private static String durable(StateMachine<?> inner, long stored) {
+    private static SessionTable storedTable(DurableStateMachine<?> storage, long stored, SessionLimits limits) {
+        try {
+            return SessionRecordsReader.read(storage.storedSessions(), stored, limits);
+        } catch (IOException e) {
+            throw new UncheckedIOException(
+                    "Cannot load the sessions of " + storage.getClass().getName() + ". " + e.getMessage(), e);
+        }
+    }
+
+    private static String cannotStoreSessions(StateMachine<?> inner, long stored) {
         return "Cannot use sessions with " + inner.getClass().getName() + ": it has durable storage of its own"
-                + " (lastApplied() is " + stored
-                + "), but the session table is in memory and would be lost at a restart."
-                + " Keep the state in memory, with snapshots, or store session ids, sequences and results with"
-                + " your data";
+                + " (lastApplied() is " + stored + "), but does not store the session table, which would be lost at a"
+                + " restart. Keep the state in memory, with snapshots, or implement DurableStateMachine";
+    }
+
+    @Override
+    public long lastApplied() {
+        return durable == null ? 0 : durable.lastApplied();
+    }
+
+    @Override
+    public long lastAppliedTerm() {
+        return durable == null ? 0 : durable.lastAppliedTerm();
     }
 
     /**
@@ -129,7 +164,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
         if (session == null) {
             return new SessionReply.Expired<>(command.sessionId());
         }
-        table.acknowledge(session, command.acknowledged());
+        table.acknowledge(command.sessionId(), session, command.acknowledged());
         return new SessionReply.Alive<>();
     }
 
@@ -138,7 +173,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
         if (session == null) {
             return new SessionReply.Expired<>(command.sessionId());
         }
-        table.acknowledge(session, command.acknowledged());
+        table.acknowledge(command.sessionId(), session, command.acknowledged());
         if (command.sequence() <= session.acknowledged()) {
             return new SessionReply.Stale<>(command.sequence(), session.acknowledged());
         }
@@ -152,7 +187,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
             return refusal.get();
         }
         R result = inner.apply(index, term, command.payload());
-        table.store(session, command.sequence(), codec.encode(result));
+        table.store(command.sessionId(), session, command.sequence(), codec.encode(result));
         return new SessionReply.Done<>(result, false);
     }
 
@@ -204,14 +239,29 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
 
     @Override
     public void batchApplied(long index) {
-        inner.batchApplied(index);
-        requireInMemory();
+        if (durable != null) {
+            batchApplied(index, 0);
+        } else {
+            inner.batchApplied(index);
+            requireInMemory();
+        }
     }
 
     @Override
     public void batchApplied(long index, long term) {
-        inner.batchApplied(index, term);
-        requireInMemory();
+        SessionRecords batch = changes;
+        if (durable == null || batch == null) {
+            inner.batchApplied(index, term);
+            requireInMemory();
+            return;
+        }
+        changes = table.recordChanges();
+        batch.finish(index, initialLimits, table);
+        try {
+            durable.commit(index, term, batch.written, batch.deleted);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot commit the state at index " + index, e);
+        }
     }
 
     private void requireInMemory() {
@@ -219,7 +269,7 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
             // Durable storage that was empty at the start shows only now.
             long stored = inner.lastApplied();
             if (stored != 0) {
-                throw new IllegalStateException(durable(inner, stored));
+                throw new IllegalStateException(cannotStoreSessions(inner, stored));
             }
             knownToBeInMemory = true;
         }
@@ -227,15 +277,51 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
 
     @Override
     public Optional<StateSnapshot> snapshot() {
-        return inner.snapshot().map(state -> new SessionSnapshot(initialLimits, table, state));
+        return inner.snapshot().map(state -> new SessionSnapshot(initialLimits, table, state, durable != null));
     }
 
     @Override
     public void restore(long index, long term, InputStream state) throws IOException {
         BufferedInputStream buffered = new BufferedInputStream(state);
         SessionTable restored = new SessionSnapshotReader(initialLimits, buffered).read();
-        inner.restore(index, term, buffered);
+        if (durable == null) {
+            inner.restore(index, term, buffered);
+        } else {
+            durable.restore(index, term, buffered, recordsOf(restored, index));
+        }
+        replaceTable(restored);
+    }
+
+    @Override
+    public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
+        Map<Boolean, List<StateFile>> byOwner = files.stream()
+                .collect(Collectors.partitioningBy(file -> file.name().equals(SessionSnapshot.TABLE_FILE)));
+        List<StateFile> tables = byOwner.getOrDefault(true, List.of());
+        List<StateFile> data = byOwner.getOrDefault(false, List.of());
+        if (tables.isEmpty()) {
+            throw new SessionFormatException(SessionSnapshotReader.NO_TABLE);
+        }
+        SessionTable restored;
+        try (InputStream in = new BufferedInputStream(tables.get(0).open())) {
+            restored = new SessionSnapshotReader(initialLimits, in).read();
+        }
+        if (durable == null) {
+            inner.restoreFiles(index, term, data);
+        } else {
+            durable.restoreFiles(index, term, data, recordsOf(restored, index));
+        }
+        replaceTable(restored);
+    }
+
+    private Map<String, byte[]> recordsOf(SessionTable restored, long index) {
+        SessionRecords all = SessionRecords.of(restored);
+        all.finish(index, initialLimits, restored);
+        return all.written;
+    }
+
+    private void replaceTable(SessionTable restored) {
         table = restored;
+        changes = durable == null ? null : restored.recordChanges();
     }
 
     /** Returns the state machine that executes the commands, for queries and for invariants in tests. */

@@ -19,9 +19,18 @@ final class SessionTable {
     private long logTimeMillis;
     private long resultBytes;
 
+    /** The changes since the previous commit; null if the table is only in memory. */
+    private @Nullable SessionRecords changes;
+
     SessionTable(SessionLimits limits, long logTimeMillis) {
         this.limits = limits;
         this.logTimeMillis = logTimeMillis;
+    }
+
+    /** Records all further changes in a new object, and returns it. */
+    SessionRecords recordChanges() {
+        changes = new SessionRecords();
+        return changes;
     }
 
     SessionLimits limits() {
@@ -48,13 +57,14 @@ final class SessionTable {
     /** Advances log time to the clock value of a command, unless that is earlier, and removes expired sessions. */
     void advanceTo(long nowMillis) {
         logTimeMillis = Math.max(logTimeMillis, nowMillis);
-        Iterator<SessionState> leastRecentlyUsed = sessions.values().iterator();
+        Iterator<Map.Entry<Long, SessionState>> leastRecentlyUsed =
+                sessions.entrySet().iterator();
         while (leastRecentlyUsed.hasNext()) {
-            SessionState session = leastRecentlyUsed.next();
-            if (logTimeMillis - session.lastUsedMillis() <= limits.timeToLiveMillis()) {
+            Map.Entry<Long, SessionState> oldest = leastRecentlyUsed.next();
+            if (logTimeMillis - oldest.getValue().lastUsedMillis() <= limits.timeToLiveMillis()) {
                 return;
             }
-            resultBytes -= session.cost();
+            release(oldest.getKey(), oldest.getValue());
             leastRecentlyUsed.remove();
         }
     }
@@ -67,6 +77,7 @@ final class SessionTable {
         // A backup of another group can contain a session with this index.
         close(sessionId);
         sessions.put(sessionId, new SessionState(logTimeMillis, 0));
+        use(sessionId);
     }
 
     /** Returns a session and restarts its time to live; null if it does not exist. */
@@ -75,6 +86,9 @@ final class SessionTable {
         SessionState session = sessions.get(sessionId);
         if (session != null) {
             session.usedAt(logTimeMillis);
+            if (changes != null) {
+                changes.used(sessionId, session);
+            }
         }
         return session;
     }
@@ -82,20 +96,33 @@ final class SessionTable {
     void close(long sessionId) {
         SessionState session = sessions.remove(sessionId);
         if (session != null) {
-            resultBytes -= session.cost();
+            release(sessionId, session);
         }
     }
 
-    void acknowledge(SessionState session, long upTo) {
+    private void release(long sessionId, SessionState session) {
+        resultBytes -= session.cost();
+        if (changes != null) {
+            changes.closed(sessionId, session);
+        }
+    }
+
+    void acknowledge(long sessionId, SessionState session, long upTo) {
+        if (changes != null) {
+            changes.acknowledging(sessionId, session, upTo);
+        }
         resultBytes -= session.acknowledge(upTo);
     }
 
-    void store(SessionState session, long sequence, byte[] result) {
+    void store(long sessionId, SessionState session, long sequence, byte[] result) {
         session.store(sequence, result);
         resultBytes += SessionState.costOf(result);
+        if (changes != null) {
+            changes.stored(sessionId, sequence, result);
+        }
     }
 
-    /** Adds a session from a snapshot after the previous ones. */
+    /** Adds a session from a snapshot or a storage after the previous ones. */
     void add(long sessionId, SessionState session) {
         sessions.put(sessionId, session);
         resultBytes += session.cost();

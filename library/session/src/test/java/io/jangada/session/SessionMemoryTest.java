@@ -25,9 +25,9 @@ final class SessionMemoryTest {
             table.open(id);
             SessionState session = table.use(id);
             if (session != null) {
-                table.store(session, 1, new byte[8]);
+                table.store(id, session, 1, new byte[8]);
                 if (!withResult) {
-                    table.acknowledge(session, 1);
+                    table.acknowledge(id, session, 1);
                 }
             }
         }

@@ -58,6 +58,8 @@ public enum Deed {
     SESSION_DUPLICATE,
     /** A session table has rejected a command, because its session had ended. */
     SESSION_EXPIRED,
+    /** A durable state machine has started with stored sessions. */
+    SESSIONS_RECOVERED,
     /** A status listener was called. */
     STATUS_REPORTED,
     /** An observer has received an event. */

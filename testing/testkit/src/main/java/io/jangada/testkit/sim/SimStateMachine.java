@@ -103,7 +103,8 @@ sealed class SimStateMachine implements StateMachine<Long> {
             decode(
                     stored.position().index(),
                     stored.position().term(),
-                    stored.state().get());
+                    stored.state().get(),
+                    true);
         } catch (IOException e) {
             throw new IllegalStateException("cannot read a state from memory", e);
         }
@@ -116,8 +117,11 @@ sealed class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public void batchApplied(long index, long term) {
+        if (world.plan().has(Activity.SESSIONS)) {
+            sessions.commit(index, term);
+        }
         if (recovered != null) {
-            store.write(index, term, this::encode);
+            store.write(index, term, () -> encode(true));
         }
     }
 
@@ -168,7 +172,8 @@ sealed class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public Optional<StateSnapshot> snapshot() {
-        return Optional.of(new Held(encode(), ballastBytes, !alwaysWhole && lastIndex % 2 == 0, lastIndex % 8 == 0));
+        return Optional.of(
+                new Held(encode(false), ballastBytes, !alwaysWhole && lastIndex % 2 == 0, lastIndex % 8 == 0));
     }
 
     /** A snapshot that has one stream or two files. The second file never changes. */
@@ -205,7 +210,8 @@ sealed class SimStateMachine implements StateMachine<Long> {
         public void close() {}
     }
 
-    private byte[] encode() {
+    /** Returns the state for its own storage, or for a snapshot. */
+    private byte[] encode(boolean forStorage) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeLong(digest);
@@ -219,7 +225,9 @@ sealed class SimStateMachine implements StateMachine<Long> {
             out.writeInt(known.length);
             out.write(known);
             timers.writeTo(out);
-            if (world.plan().has(Activity.SESSIONS)) {
+            if (world.plan().has(Activity.SESSIONS) && forStorage) {
+                sessions.storeTo(out);
+            } else if (world.plan().has(Activity.SESSIONS)) {
                 sessions.writeTo(out);
             }
             out.write(new byte[ballastBytes]);
@@ -243,11 +251,11 @@ sealed class SimStateMachine implements StateMachine<Long> {
     @Override
     public void restore(long index, long term, InputStream state) throws IOException {
         store.changing();
-        decode(index, term, state);
+        decode(index, term, state, false);
         batchApplied(index, term);
     }
 
-    private void decode(long index, long term, InputStream state) throws IOException {
+    private void decode(long index, long term, InputStream state, boolean fromStorage) throws IOException {
         DataInputStream in = new DataInputStream(state);
         digest = in.readLong();
         lastIndex = in.readLong();
@@ -257,7 +265,9 @@ sealed class SimStateMachine implements StateMachine<Long> {
         }
         serials = BitSet.valueOf(in.readNBytes(in.readInt()));
         timers.readFrom(in);
-        if (world.plan().has(Activity.SESSIONS)) {
+        if (world.plan().has(Activity.SESSIONS) && fromStorage) {
+            sessions.recoverFrom(index, in);
+        } else if (world.plan().has(Activity.SESSIONS)) {
             sessions.readFrom(index, term, in);
         }
         if (in.readAllBytes().length != ballastBytes) {

@@ -140,7 +140,7 @@ class SimulationTest {
         return switch (deed) {
             // A node that receives a snapshot has rarely taken one of its own before.
             case SNAPSHOT_FILES_PASSED_OVER -> 100;
-            case SESSION_EXPIRED -> 20;
+            case SESSION_EXPIRED, SESSIONS_RECOVERED -> 20;
             case BACKUP_RESTORED -> 10;
             case DAMAGED_BACKUP_REJECTED -> 30;
             case TRIAL_FAILED -> 200;
