@@ -4,7 +4,10 @@ import io.jangada.RaftHost;
 import io.jangada.bench.report.Report;
 import io.jangada.bench.report.Table;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +24,7 @@ import picocli.CommandLine.Option;
                 + " majority of the nodes before its result counts. Needs 4 GiB of disk, or 20 GiB with --compare.")
 public final class ComparisonBench extends ReportCommand {
     private static final int MAX_KEYS = 5_000_000;
+    private static final int JRAFT_THREADS_PER_GROUP = 11;
     private static final int HOST_HEAP_MEBIBYTES = 2_048;
     private static final int SERVER_HEAP_MEBIBYTES = 512;
 
@@ -184,7 +188,7 @@ public final class ComparisonBench extends ReportCommand {
     }
 
     /** Checks the options of a run with {@code --groups}, and returns its libraries. */
-    private Set<Library> hostLibraries() {
+    private Set<Library> hostLibraries() throws IOException {
         for (int count : groups) {
             if (count < 1 || count > RaftHost.MAX_GROUPS) {
                 throw invalid("--groups has " + count + "; each must be a number from 1 to " + RaftHost.MAX_GROUPS);
@@ -194,10 +198,25 @@ public final class ComparisonBench extends ReportCommand {
         if (names.contains(ServerProgram.ETCD) || !libraries.stream().allMatch(Library::hasHosts)) {
             throw invalid("--compare is " + String.join(",", names) + ", but --groups works only with jraft");
         }
+        if (libraries.contains(Library.JRAFT)) {
+            requireProcessIds(Cluster.NODES * JRAFT_THREADS_PER_GROUP * Collections.max(groups));
+        }
         if (!EnumSet.of(Part.CLOSED, Part.IDLE, Part.FOLLOWER, Part.REMOTE).containsAll(selected)) {
             throw invalid("--only is " + selected + ", but --groups works only with closed, idle, follower and remote");
         }
         return libraries;
+    }
+
+    /** If Linux runs out of process ids, no program on the machine can start a thread. */
+    private void requireProcessIds(int threads) throws IOException {
+        Path file = Path.of("/proc/sys/kernel/pid_max");
+        if (Files.isReadable(file)) {
+            long limit = Long.parseLong(Files.readAllLines(file).get(0).strip());
+            if (threads > limit * 9 / 10) {
+                throw invalid("--groups is too large: SOFAJRaft needs about " + threads + " threads, and the system"
+                        + " allows " + limit + " for all programs. Use fewer groups, or raise kernel.pid_max");
+            }
+        }
     }
 
     private boolean measuresRoutes() {
