@@ -13,6 +13,7 @@ import io.jangada.node.WorkerPool;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -172,7 +173,8 @@ public final class HostBuilder {
             }
             Transport transport = endpoint.open(defaults, catalog.incarnation());
             opened.add(transport::close);
-            SharedTransport shared = environment.share(self, transport, defaults.timing);
+            boolean nests = endpoint.isCustom() && !(transport instanceof TcpTransport);
+            SharedTransport shared = environment.share(self, new HostTransport(transport, nests), defaults.timing);
             opened.add(shared::close);
             shared.limitMemory(memory);
             return new RaftHost(

@@ -4,6 +4,8 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.LocalNode;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
@@ -35,14 +37,23 @@ record HostSite(HostParts host, GroupId group) implements Site {
         boolean known = host.catalog().contains(group);
         if (known) {
             host.catalog().admit(group, log.incarnation());
+        } else if (host.catalog().isRemoved(group) && hasData(log.recovered())) {
+            throw new IOException("Cannot start group " + group + ": its custom store still has the log of the replica"
+                    + " that was removed from this host. Delete that log and its snapshots first");
         }
         return known;
+    }
+
+    private static boolean hasData(LogState log) {
+        return log.hardState().term() > 0 || log.lastIndex() > 0;
     }
 
     @Override
     public Connection connect(NodeSettings settings, Storage log) throws IOException {
         host.catalog().admit(group, log.incarnation());
-        return new Connection(host.transport().forGroup(group), host.catalog().incarnation(), host.carrier());
+        long incarnation = ReplicaIncarnation.of(
+                host.catalog().incarnation(), host.catalog().removals(group));
+        return new Connection(host.transport().forGroup(group), incarnation, host.carrier());
     }
 
     @Override

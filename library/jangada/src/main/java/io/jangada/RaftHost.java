@@ -7,6 +7,7 @@ import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.SharedTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,8 +90,7 @@ public final class RaftHost implements AutoCloseable {
                 previous.close();
             }
             if (parts.catalog().isRemoved(group)) {
-                throw cannotStart(
-                        group, "it was removed from this host, with its votes and entries. Use another id or host");
+                prepareReturn(group, settings);
             }
             requireRoom(group);
             RunningNode<R> node = NodeStart.run(stateMachine, settings, stores, new HostSite(parts, group));
@@ -102,6 +102,22 @@ public final class RaftHost implements AutoCloseable {
         } finally {
             endChange(group);
         }
+    }
+
+    /** A new replica must not found the group: the earlier one may have taken part in a founding that succeeded. */
+    private void prepareReturn(GroupId group, NodeSettings settings) throws IOException {
+        if (!settings.initialMembership().isNone()) {
+            throw cannotStart(
+                    group,
+                    "it was removed from this host, with its votes and entries. Start it with join() and add it to the"
+                            + " running group, or use another id for a new group");
+        }
+        if (parts.catalog().removals(group) > ReplicaIncarnation.MAX_GENERATION) {
+            throw cannotStart(
+                    group, "it has returned " + ReplicaIncarnation.MAX_GENERATION + " times. Use another host");
+        }
+        // The removal, or an earlier attempt to return, may have failed halfway.
+        parts.environment().delete(group);
     }
 
     private synchronized void requireRoom(GroupId group) {
@@ -146,8 +162,8 @@ public final class RaftHost implements AutoCloseable {
      * Closes the node of a group and deletes its data, except in custom stores. If the group continues on other hosts,
      * first remove this member with {@link RaftNode#changeMembership}.
      *
-     * <p>The group can never return to this host: without its votes and entries, the node could help to elect a leader
-     * that lacks committed entries.
+     * <p>The group can return to this host with {@link Jangada#join}. The new replica has its own incarnation, so it
+     * votes only after the group has added it as a new member.
      *
      * @return false if this host does not have the group
      */

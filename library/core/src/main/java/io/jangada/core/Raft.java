@@ -70,6 +70,14 @@ public final class Raft {
         roles.receive(ExtensionCodec.decode(message), nowNanos, effects);
     }
 
+    /**
+     * Returns a message of the latest step as it must be sent: in a {@link io.jangada.core.message.ReplicaMessage} if
+     * its sender or its receiver has returned to a host, and otherwise unchanged. Only hosts need this method.
+     */
+    public Message address(Message message) {
+        return roles.address(message);
+    }
+
     /** Returns the time at which the caller must call {@link #step} with {@link Event.Tick}. */
     public long nextDeadline() {
         return roles.deadlineNanos();

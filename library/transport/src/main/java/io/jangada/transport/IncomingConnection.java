@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Announcement;
@@ -23,6 +24,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,9 @@ final class IncomingConnection extends ByteToMessageDecoder {
     private final Peers peers;
     private final IncomingConnections all;
     private final GreetingCheck rules;
+    /** The messages of one frame. None is delivered before all are known to be valid. */
+    private final List<Frame> decoded = new ArrayList<>();
+
     private String remote = "?";
     private volatile String host = "?";
     private String end = "closed by the peer";
@@ -190,16 +195,14 @@ final class IncomingConnection extends ByteToMessageDecoder {
                 if (in.readableBytes() < size) {
                     return;
                 }
-                Frame frame = decoder.decode(in.internalNioBuffer(in.readerIndex(), size));
+                decoder.decodeAll(in.internalNioBuffer(in.readerIndex(), size), decoded);
                 in.skipBytes(size);
-                messages++;
+                messages += decoded.size();
                 bytes += size;
-                if (frame.message() instanceof HeartbeatResponse response) {
-                    context.counters().of(peer).received(frame.group(), response);
-                }
-                context.receivers().deliver(frame);
+                deliverDecoded();
             }
         } finally {
+            decoded.clear();
             if (messages > 0) {
                 peers.messagesReceived(peer, announcedAddress);
             }
@@ -208,6 +211,17 @@ final class IncomingConnection extends ByteToMessageDecoder {
             context.counters().of(peer).receivedBytes.add(bytes);
             context.receivers().decodingNanos.add(System.nanoTime() - startNanos);
         }
+    }
+
+    private void deliverDecoded() {
+        for (int i = 0; i < decoded.size(); i++) {
+            Frame frame = decoded.get(i);
+            if (ReplicaMessage.unwrap(frame.message()) instanceof HeartbeatResponse response) {
+                context.counters().of(peer).received(frame.group(), response);
+            }
+            context.receivers().deliver(frame);
+        }
+        decoded.clear();
     }
 
     private void malformed(ChannelHandlerContext ctx, String what) {

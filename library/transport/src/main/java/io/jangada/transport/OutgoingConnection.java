@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.Greeting;
@@ -72,7 +73,26 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         if (sendQueue == null) {
             throw new IllegalStateException("message for node " + peer + " was sent before its connection was ready");
         }
-        sendQueue.add(frame);
+        if (frame.needsBatch() && !announcement.features().contains(PeerFeature.REPLICAS)) {
+            dropForOlderPeer(frame);
+        } else {
+            sendQueue.add(frame);
+        }
+    }
+
+    private void dropForOlderPeer(OutgoingFrame frame) {
+        context.counters().droppedNotConnected.increment();
+        context.throttle()
+                .log(
+                        "replicas " + peer,
+                        1,
+                        suffix -> LOG.warn(
+                                "group {} sends nothing to node {}: the group has returned to a host, and that node"
+                                        + " runs an older version, which does not support this. Upgrade it{}",
+                                frame.group(),
+                                peer,
+                                suffix));
+        context.receivers().notSent(frame.group(), frame.message());
     }
 
     /** Writes the queued messages now, including a delayed commit notice. */
@@ -198,6 +218,9 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         if (reasonToClose != null) {
             end(ctx, reasonToClose);
             return;
+        }
+        if (queue != null && announcement.features().contains(PeerFeature.BATCHES)) {
+            queue.useBatches();
         }
         accepted = true;
         cancelTimeout();

@@ -16,7 +16,8 @@ import java.nio.ByteBuffer;
  * {@link TcpTransport}. Stateless and thread-safe.
  *
  * <p>An {@link io.jangada.core.message.ExtensionMessage} has the frame of its base message, and is decoded as that
- * message. The node that receives it restores the type.
+ * message. The node that receives it restores the type. A {@link io.jangada.core.message.ReplicaMessage} keeps its
+ * type.
  */
 public final class PeerFrames {
     private PeerFrames() {}

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelProgressiveFuture;
 import io.netty.channel.ChannelProgressiveFutureListener;
 import io.netty.channel.ChannelProgressivePromise;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -19,13 +20,13 @@ import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 /**
  * The messages that wait for one connection, limited by their size.
  *
- * <p>Any thread adds messages. The thread of the connection takes as many as fit into one buffer, encodes them, and
- * writes them with one system call. One wake-up serves all messages that are added until it runs. While the connection
- * has too many unsent bytes, messages stay in the queue; if the queue is full, new ones are dropped.
+ * <p>Any thread adds messages. The thread of the connection takes as many as fit into one buffer, encodes them as one
+ * frame, and writes it with one system call. One wake-up serves all messages that are added until it runs. While the
+ * connection has too many unsent bytes, messages stay in the queue; if the queue is full, new ones are dropped.
  */
 final class SendQueue {
 
-    /** A batch is complete when it reaches this size. */
+    /** The maximum size of a batch with several messages. */
     private static final int BATCH_BYTES = 256 << 10;
 
     /** The approximate memory of a queued message in addition to its bytes. */
@@ -41,6 +42,7 @@ final class SendQueue {
     private final WriteWatch watch = new WriteWatch();
     private final List<OutgoingFrame> batch = new ArrayList<>();
     private final NoticeTimer notices = new NoticeTimer();
+    private boolean peerReadsBatches;
     private boolean draining;
     private boolean closed;
     private boolean stallWatched;
@@ -53,6 +55,11 @@ final class SendQueue {
         this.channel = channel;
         this.context = context;
         this.maxBytes = maxBytes;
+    }
+
+    /** Sends the messages of each write as one frame from now on. Only for the thread of the connection. */
+    void useBatches() {
+        peerReadsBatches = true;
     }
 
     /** Queues the message, or drops and counts it. Thread-safe; never blocks. */
@@ -93,7 +100,7 @@ final class SendQueue {
     }
 
     private void wakeUp() {
-        if (wakeUpPending.compareAndSet(false, true)) {
+        if (!wakeUpPending.get() && wakeUpPending.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(drain);
             } catch (RejectedExecutionException e) {
@@ -135,39 +142,34 @@ final class SendQueue {
     }
 
     private boolean takeBatch() {
-        long bytes = 0;
-        while (bytes < BATCH_BYTES) {
-            OutgoingFrame frame = queue.poll();
-            if (frame == null) {
-                break;
-            }
-            batch.add(frame);
-            bytes += frame.size();
+        long room = Math.min(BATCH_BYTES, context.config().limits().maxFrameBytes());
+        for (OutgoingFrame next = queue.peek();
+                next != null && (batch.isEmpty() || next.size() <= room);
+                next = queue.peek()) {
+            batch.add(queue.remove());
+            room -= next.size();
         }
         return !batch.isEmpty();
     }
 
     private void writeBatch() {
         long cost = 0;
-        int bytes = 0;
+        int capacity = 0;
         for (OutgoingFrame frame : batch) {
             cost += cost(frame);
-            bytes += Math.toIntExact(frame.size());
+            capacity += Math.toIntExact(frame.size());
         }
-        ByteBuf buffer = channel.alloc().directBuffer(bytes, bytes);
+        ByteBuf buffer = channel.alloc().directBuffer(capacity, capacity);
         boolean encoded = false;
         try {
-            FrameEncoder encoder = new FrameEncoder(buffer.internalNioBuffer(0, bytes));
-            for (OutgoingFrame frame : batch) {
-                encoder.encode(frame);
-            }
-            buffer.writerIndex(bytes);
+            buffer.writerIndex(encodeBatch(buffer.internalNioBuffer(0, capacity)));
             encoded = true;
         } finally {
             if (!encoded) {
                 buffer.release();
             }
         }
+        int bytes = buffer.readableBytes();
         context.counters().sentMessages.add(batch.size());
         context.counters().sentBytes.add(bytes);
         context.counters().of(batch.get(0).message().to()).sentBytes.add(bytes);
@@ -177,6 +179,18 @@ final class SendQueue {
         ChannelProgressivePromise promise = channel.newProgressivePromise();
         promise.addListener(watch);
         channel.writeAndFlush(buffer, promise);
+    }
+
+    /** Returns the number of bytes that it has written. */
+    private int encodeBatch(ByteBuffer target) {
+        int start = target.position();
+        FrameEncoder encoder = new FrameEncoder(target);
+        if (peerReadsBatches && batch.size() > 1) {
+            encoder.encodeBatch(batch);
+        } else {
+            batch.forEach(encoder::encode);
+        }
+        return target.position() - start;
     }
 
     /**

@@ -7,6 +7,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.OutgoingFrame;
@@ -205,7 +206,7 @@ public final class TcpTransport implements Transport {
             dropTooLarge(frame);
             return;
         }
-        if (message instanceof HeartbeatRequest heartbeat) {
+        if (ReplicaMessage.unwrap(message) instanceof HeartbeatRequest heartbeat) {
             context.counters().of(message.to()).sending(group.value(), heartbeat);
         }
         link.send(frame);

@@ -88,7 +88,7 @@ class OutgoingConnectionTest {
     void theAnswerShowsWhetherAPeerReadsWitnesses(boolean current) throws Exception {
         try (TcpTransport node = start();
                 RawPeer peer = accept()) {
-            String text = current ? "groups witnesses restores" : "groups 1=7";
+            String text = current ? "groups witnesses restores batches replicas" : "groups 1=7";
             peer.send(new GreetingAnswer(3, 0, 0, text).encode());
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             assertThat(receiver.readWitnesses.contains(N2)).isEqualTo(current);
@@ -101,7 +101,7 @@ class OutgoingConnectionTest {
     void theAnswerShowsWhetherAPeerReadsRestores(boolean current) throws Exception {
         try (TcpTransport node = start();
                 RawPeer peer = accept()) {
-            String text = current ? "groups witnesses restores" : "groups witnesses 1=7";
+            String text = current ? "groups witnesses restores batches replicas" : "groups witnesses 1=7";
             peer.send(new GreetingAnswer(3, 0, 0, text).encode());
             assertThat(receiver.nextConnected()).isEqualTo(N2);
             assertThat(receiver.readRestores).isEqualTo(Map.of(N2, current));

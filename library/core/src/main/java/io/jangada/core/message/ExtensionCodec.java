@@ -17,6 +17,7 @@ public final class ExtensionCodec {
 
     private static final long REMOVAL_ID = 0;
     private static final long FOUNDING_ID = -1;
+    private static final long REPLICA_ID = -2;
     private static final long HEARTBEAT_ID = 0;
 
     /** The {@code readIndex} that stands for {@link Finding#REJECTED}. */
@@ -27,9 +28,16 @@ public final class ExtensionCodec {
 
     private ExtensionCodec() {}
 
-    /** Returns the base message that carries an extension message. Returns a base message unchanged. */
+    /**
+     * Returns the base message that carries an extension message. Returns a base message unchanged. Of a
+     * {@link ReplicaMessage}, it converts only the content.
+     */
     public static Message encode(Message message) {
-        if (message instanceof RemovalQuery query) {
+        if (message instanceof ReplicaMessage envelope) {
+            return envelope.with(encode(envelope.message()));
+        } else if (message instanceof ReplicaNotice notice) {
+            return new ReadIndexRequest(notice.from(), notice.to(), NO_TERM, REPLICA_ID);
+        } else if (message instanceof RemovalQuery query) {
             return new ReadIndexRequest(query.from(), query.to(), NO_TERM, REMOVAL_ID);
         } else if (message instanceof RemovalReport report) {
             return encodeRemoval(report);
@@ -48,11 +56,9 @@ public final class ExtensionCodec {
     /** Returns the extension message that a base message carries, or the argument if there is no valid one. */
     public static Message decode(Message message) {
         if (message instanceof ReadIndexRequest request && request.term() == NO_TERM) {
-            if (request.requestId() == REMOVAL_ID) {
-                return new RemovalQuery(request.from(), request.to());
-            } else if (request.requestId() == FOUNDING_ID) {
-                return new FoundingQuery(request.from(), request.to());
-            }
+            return decodeWithoutFields(request);
+        } else if (message instanceof ReplicaMessage envelope) {
+            return envelope.with(decode(envelope.message()));
         } else if (message instanceof ChangeResponse response && response.requestId() == REMOVAL_ID) {
             return decodeRemoval(response);
         } else if (message instanceof ReadIndexResponse response && response.requestId() == FOUNDING_ID) {
@@ -61,6 +67,17 @@ public final class ExtensionCodec {
             return decodeHeartbeat(request);
         }
         return message;
+    }
+
+    private static Message decodeWithoutFields(ReadIndexRequest request) {
+        if (request.requestId() == REMOVAL_ID) {
+            return new RemovalQuery(request.from(), request.to());
+        } else if (request.requestId() == FOUNDING_ID) {
+            return new FoundingQuery(request.from(), request.to());
+        } else if (request.requestId() == REPLICA_ID) {
+            return new ReplicaNotice(request.from(), request.to());
+        }
+        return request;
     }
 
     private static ChangeResponse encodeRemoval(RemovalReport report) {

@@ -5,13 +5,19 @@ package io.jangada.core.message;
  * other subtypes of {@link Message}, so that all released versions and all transports can carry it.
  *
  * <p>Only {@link ExtensionCodec} knows which base message that is. A node converts at its transport, in both
- * directions, so a transport never receives an extension message.
+ * directions, so a transport never receives an extension message. {@link ReplicaMessage} describes its own rule.
  *
  * <p>To add one: write a record, permit it here, and add it to {@link ExtensionCodec} and {@link MessageText}. Choose a
  * base message that released nodes ignore or reject.
  */
 public sealed interface ExtensionMessage extends Message
-        permits RemovalQuery, RemovalReport, FoundingQuery, FoundingReport, HostHeartbeat {
+        permits RemovalQuery,
+                RemovalReport,
+                FoundingQuery,
+                FoundingReport,
+                HostHeartbeat,
+                ReplicaNotice,
+                ReplicaMessage {
 
     /** Returns 0, unless the message has a term. The receiver never adopts it. */
     @Override

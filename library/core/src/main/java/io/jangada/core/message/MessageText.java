@@ -3,6 +3,7 @@ package io.jangada.core.message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.ReplicaIncarnation;
 import java.util.List;
 import java.util.Map;
 
@@ -37,6 +38,11 @@ public final class MessageText {
      * extension message is described as that extension message.
      */
     public static String of(Message message, Payloads payloads) {
+        if (message instanceof ReplicaMessage envelope) {
+            return of(envelope.message(), payloads) + " (generation "
+                    + ReplicaIncarnation.generationOf(envelope.sender()) + " to "
+                    + ReplicaIncarnation.generationOf(envelope.receiver()) + ")";
+        }
         if (ExtensionCodec.decode(message) instanceof ExtensionMessage extension) {
             return extension.getClass().getSimpleName() + fieldsOf(extension);
         }

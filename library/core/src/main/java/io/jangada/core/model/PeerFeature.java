@@ -13,5 +13,9 @@ public enum PeerFeature {
     /** Memberships with a {@linkplain MemberInfo#isWitness() witness}. */
     WITNESSES,
     /** Entries of the type {@link EntryType#RESTORE}. */
-    RESTORES
+    RESTORES,
+    /** Frames with several messages. */
+    BATCHES,
+    /** Messages and memberships that name a {@linkplain ReplicaIncarnation returned replica}. */
+    REPLICAS
 }

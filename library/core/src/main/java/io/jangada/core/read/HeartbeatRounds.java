@@ -71,6 +71,13 @@ public final class HeartbeatRounds {
         }
     }
 
+    /** Discards all responses of a node, because another replica has its id from now on. */
+    public void forget(NodeId node) {
+        answeredRound.remove(node);
+        confirmedAtNanos.remove(node);
+        contactAtNanos.remove(node);
+    }
+
     /** Records that this leader has created an entry. */
     public void entryCreated(long index, long nowNanos) {
         entries.created(index, nowNanos);

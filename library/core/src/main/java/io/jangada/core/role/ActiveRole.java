@@ -59,6 +59,9 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
         return false;
     }
 
+    /** Called before the first message of a later {@linkplain Replicas replica} of this peer. */
+    void replicaReplaced(NodeId peer) {}
+
     /** Called once, when this role starts. */
     void enter() {}
 

@@ -43,6 +43,7 @@ final class Context {
     final LogDamage damage;
     final LogRepair repair;
     final PeerIncarnations incarnations;
+    final Replicas replicas = new Replicas(this);
     final DiskMonitor disk;
     final FollowerLease followerLease;
     private HardState hardState;
@@ -264,8 +265,9 @@ final class Context {
             return;
         }
         out().membership(latest);
-        if (PeerIncarnations.differs(
-                latest.membership(), self(), config.options().incarnation())) {
+        long incarnation = config.options().incarnation();
+        if (PeerIncarnations.differs(latest.membership(), self(), incarnation)
+                && !replicas.meansEarlierSelf(latest.membership())) {
             stop("Cannot run node " + self()
                     + " with this data folder: the group knows another incarnation of the node,"
                     + " so the disk was wiped or exchanged. Votes and entries that the node had acknowledged are lost."
@@ -277,7 +279,9 @@ final class Context {
 
     /** Returns whether this node and the membership disagree on whether it is a witness. */
     private boolean isOfWrongKind() {
-        return membership().isMember(self()) && membership().infoOf(self()).isWitness() != log.isOfWitness();
+        return membership().isMember(self())
+                && !replicas.meansEarlierSelf(membership())
+                && membership().infoOf(self()).isWitness() != log.isOfWitness();
     }
 
     private String wrongKind() {
@@ -305,7 +309,11 @@ final class Context {
      * Returns whether this node may start an election now. Its priority does not matter: it may have the longest log.
      */
     boolean mayStartElection() {
-        return (membership().isVoter(self()) || isNeededAsCandidate()) && !disk.hangs(now());
+        return (isVoterIn(membership()) || isNeededAsCandidate()) && !disk.hangs(now());
+    }
+
+    private boolean isVoterIn(Membership membership) {
+        return membership.isVoter(self()) && !replicas.meansEarlierSelf(membership);
     }
 
     /**
@@ -314,8 +322,7 @@ final class Context {
      * §4.2.2).
      */
     private boolean isNeededAsCandidate() {
-        return memberships.latest().index() > log.commitIndex()
-                && memberships.previous().isVoter(self());
+        return memberships.latest().index() > log.commitIndex() && isVoterIn(memberships.previous());
     }
 
     /**

@@ -73,6 +73,14 @@ final class Follower extends NonLeader {
         return !leader.isNone() && inContact.test(leader);
     }
 
+    /** The new replica would report a repeated command as not appended, although the leader may have appended it. */
+    @Override
+    void replicaReplaced(NodeId peer) {
+        if (peer.equals(leader)) {
+            leader = NodeId.NONE;
+        }
+    }
+
     private void heardFromLeader(NodeId node) {
         leader = node;
         leaderHeardAtNanos = context.now();

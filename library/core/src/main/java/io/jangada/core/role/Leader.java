@@ -331,6 +331,13 @@ final class Leader extends ActiveRole {
         replicator.onPeerConnected(event.peer(), context.now(), context.out());
     }
 
+    @Override
+    void replicaReplaced(NodeId peer) {
+        replicator.forget(peer);
+        rounds.forget(peer);
+        changes.replicaReplaced(peer);
+    }
+
     // Changes of membership and leadership
 
     @Override

@@ -201,6 +201,22 @@ final class MembershipChanges {
         }
     }
 
+    /** Discards the measurement of the earlier replica, and warns if the later one cannot become the member. */
+    void replicaReplaced(NodeId node) {
+        learners.remove(node);
+        Membership current = context.membership();
+        NodeId tooOld = context.replicas.tooOldIn(current);
+        if (current.isVoter(node)) {
+            context.out()
+                    .warn("the new replica on host " + node + " cannot take part: the previous one was deleted while"
+                            + " it was a voter. Remove the member, then add it again");
+        } else if (!tooOld.isNone()) {
+            context.out()
+                    .warn("the group cannot return to host " + node + " yet: member " + tooOld
+                            + " runs an older version. Upgrade that host");
+        }
+    }
+
     void timingChanged() {
         long nanos = context.config.timing().electionTimeoutMinNanos();
         learners.values().forEach(catchUp -> catchUp.setMaxRoundNanos(nanos));
@@ -258,8 +274,8 @@ final class MembershipChanges {
     }
 
     private Membership withIncarnations(Membership current) {
-        return context.incarnations.addTo(
-                current, context.self(), context.config.options().incarnation());
+        long own = context.config.options().incarnation();
+        return context.replicas.addTo(context.incarnations.addTo(current, context.self(), own));
     }
 
     private static boolean hasAllIncarnations(Membership membership) {
@@ -273,7 +289,7 @@ final class MembershipChanges {
 
     /** Appends a membership. Returns false if it is too large. */
     private boolean append(Membership next) {
-        Entry entry = Entry.membership(context.log.lastIndex() + 1, context.term(), next);
+        Entry entry = Entry.membership(context.log.lastIndex() + 1, context.term(), context.replicas.addTo(next));
         if (entry.payload().length > MAX_BYTES) {
             return false;
         }

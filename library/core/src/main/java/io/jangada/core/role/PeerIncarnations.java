@@ -4,6 +4,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
+import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.core.step.Event;
 import java.util.Map;
 import java.util.SortedMap;
@@ -30,7 +31,14 @@ final class PeerIncarnations {
 
     /** Returns whether this node has connected with another incarnation than the membership contains. */
     boolean isWrong(Membership membership, NodeId node) {
-        return differs(membership, node, connected.getOrDefault(node, 0L));
+        long known = membership.infoOf(node).incarnation();
+        return known != 0 && !mayBeOn(node, known);
+    }
+
+    /** Returns whether this incarnation fits the data folder with which the node has connected, if it has. */
+    boolean mayBeOn(NodeId node, long incarnation) {
+        Long folder = connected.get(node);
+        return folder == null || ReplicaIncarnation.isOn(incarnation, folder);
     }
 
     /**

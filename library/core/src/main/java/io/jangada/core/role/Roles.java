@@ -5,6 +5,7 @@ import io.jangada.core.config.Recovered;
 import io.jangada.core.log.RaftLog;
 import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Damage;
 import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.HardState;
@@ -17,6 +18,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Runs each step of a node in its current role, and gives access to the state that {@code Raft} shows. */
@@ -26,6 +28,7 @@ public final class Roles {
     private final TermGate gate;
     private final RemovalCheck removal;
     private final FoundingCheck founding;
+    private final Consumer<NodeId> onReplaced;
     /** The last entry that the node has been told to apply. */
     private long lastApplicable;
 
@@ -35,6 +38,7 @@ public final class Roles {
         this.transitions = new Transitions(context, founding);
         this.gate = new TermGate(context, transitions);
         this.removal = new RemovalCheck(context, transitions, gate);
+        this.onReplaced = peer -> transitions.role().replicaReplaced(peer);
         this.lastApplicable = context.log.commitIndex();
     }
 
@@ -54,14 +58,17 @@ public final class Roles {
         endStep(effects);
     }
 
-    public void receive(Message message, long nowNanos, Effects effects) {
+    public void receive(Message received, long nowNanos, Effects effects) {
         if (context.isStopped()) {
             return;
         }
         context.beginStep(nowNanos, effects);
-        // Both checks also answer nodes that the gate rejects.
-        boolean handled =
-                SenderFilter.isForThisNode(context, message) && (removal.receive(message) || founding.receive(message));
+        Message message = ReplicaMessage.unwrap(received);
+        // These checks also answer nodes that the gate rejects.
+        boolean handled = SenderFilter.isForThisNode(context, message)
+                && (!context.replicas.accepts(received, onReplaced)
+                        || removal.receive(message)
+                        || founding.receive(message));
         if (!handled && gate.receive(message)) {
             removal.observe(message);
         }
@@ -85,6 +92,11 @@ public final class Roles {
             lastApplicable = applicable;
             effects.applyTo(applicable);
         }
+    }
+
+    /** See {@link Replicas}. */
+    public Message address(Message message) {
+        return context.replicas.address(message);
     }
 
     public RoleName name() {

@@ -27,7 +27,8 @@ import io.jangada.core.model.Membership;
  * candidate.
  *
  * <p>It rejects all other messages of removed and unknown nodes, and all messages of a member that has connected with
- * another incarnation: its data folder was replaced, and its earlier votes are lost.
+ * another incarnation: its data folder was replaced, and its earlier votes are lost. A {@linkplain Replicas replica}
+ * that is later than the member is an unknown node.
  */
 final class SenderFilter {
     private final Context context;
@@ -56,6 +57,10 @@ final class SenderFilter {
         if (context.incarnations.isWrong(membership, message.from())) {
             return false;
         }
+        if (context.replicas.isReplaced(membership, message.from())) {
+            // The leader would count these responses for the member, because they have its id.
+            return !isResponseToLeader(message) && acceptsFromNonMember(message, raisesTerm);
+        }
         return membership.isNone() || membership.isMember(message.from()) || acceptsFromNonMember(message, raisesTerm);
     }
 
@@ -73,10 +78,14 @@ final class SenderFilter {
         return isFromLeader(message);
     }
 
-    private static boolean isResponse(Message message) {
+    private static boolean isResponseToLeader(Message message) {
         return message instanceof AppendResponse
                 || message instanceof HeartbeatResponse
-                || message instanceof SnapshotResponse
+                || message instanceof SnapshotResponse;
+    }
+
+    private static boolean isResponse(Message message) {
+        return isResponseToLeader(message)
                 || message instanceof ForwardResponse
                 || message instanceof ReadIndexResponse
                 || message instanceof ChangeResponse;

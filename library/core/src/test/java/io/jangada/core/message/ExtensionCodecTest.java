@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -52,6 +53,7 @@ class ExtensionCodecTest {
                         new FoundingReport(A, B, Finding.REJECTED),
                         new ReadIndexResponse(A, B, 0, -1, true, 1),
                         "FoundingReport REJECTED"),
+                new Sample(new ReplicaNotice(A, B), new ReadIndexRequest(A, B, 0, -2), "ReplicaNotice"),
                 new Sample(
                         new HostHeartbeat(A, B, 258, -3, null),
                         heartbeat("00" + VERSIONS),
@@ -75,7 +77,18 @@ class ExtensionCodecTest {
     void thereIsASampleOfEachExtensionMessage() {
         assertThat(samples())
                 .<Class<?>>map(sample -> sample.extension().getClass())
-                .contains(ExtensionMessage.class.getPermittedSubclasses());
+                .containsAll(Stream.of(ExtensionMessage.class.getPermittedSubclasses())
+                        .filter(type -> type != ReplicaMessage.class)
+                        .toList());
+    }
+
+    @Test
+    void anEnvelopeStaysAroundItsConvertedContent() {
+        Message extension = new ReplicaMessage(new RemovalQuery(A, B), 5, 6);
+        Message base = new ReplicaMessage(new ReadIndexRequest(A, B, 0, 0), 5, 6);
+
+        assertThat(ExtensionCodec.encode(extension)).isEqualTo(base);
+        assertThat(ExtensionCodec.decode(base)).isEqualTo(extension);
     }
 
     @ParameterizedTest

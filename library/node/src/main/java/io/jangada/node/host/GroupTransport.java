@@ -1,22 +1,21 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.ForwardingReceiver;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.request.Inbox;
-import java.util.Set;
 
 /**
  * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
@@ -53,54 +52,14 @@ public final class GroupTransport implements Transport {
 
     @Override
     public void register(GroupId group, MessageReceiver receiver) {
-        transport.register(id, new MessageReceiver() {
+        transport.register(id, new ForwardingReceiver(receiver) {
             @Override
             public void receive(Message message) {
                 // A node that is about to found the group must get an answer, especially if it is not a member.
-                boolean founds = ExtensionCodec.decode(message) instanceof FoundingQuery;
+                boolean founds = ExtensionCodec.decode(ReplicaMessage.unwrap(message)) instanceof FoundingQuery;
                 if (founds || contacts.accepts(message.from())) {
                     receiver.receive(message);
                 }
-            }
-
-            @Override
-            public void peerConnected(NodeId peer, long incarnation) {
-                receiver.peerConnected(peer, incarnation);
-            }
-
-            @Override
-            public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
-                receiver.peerConnected(peer, incarnation, readsIdentity);
-            }
-
-            @Override
-            public void peerReadsWitnesses(NodeId peer, boolean reads) {
-                receiver.peerReadsWitnesses(peer, reads);
-            }
-
-            @Override
-            public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
-                receiver.peerConnected(peer, incarnation, features);
-            }
-
-            @Override
-            public void peerRefused(NodeId peer) {
-                receiver.peerRefused(peer);
-            }
-
-            @Override
-            public void peerDisowned(NodeId peer) {
-                receiver.peerDisowned(peer);
-            }
-
-            @Override
-            public void peerKnowsGroup(NodeId peer, boolean knows) {
-                receiver.peerKnowsGroup(peer, knows);
-            }
-
-            @Override
-            public void notSent(Message message) {
-                receiver.notSent(message);
             }
         });
     }

@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.ReplicaIncarnation;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,10 +31,8 @@ public final class HostMembers {
 
     synchronized void update(GroupId group, Membership membership) {
         List<Member> members = membership.members().stream()
-                .map(node -> new Member(
-                        node,
-                        membership.infoOf(node).address(),
-                        membership.infoOf(node).incarnation()))
+                .map(node ->
+                        new Member(node, membership.infoOf(node).address(), hostIncarnationOf(membership.infoOf(node))))
                 .toList();
         members.forEach(member -> counts.merge(member, 1, Integer::sum));
         List<Member> previous = members.isEmpty() ? byGroup.remove(group) : byGroup.put(group, members);
@@ -53,5 +52,10 @@ public final class HostMembers {
             merged = next;
             listener.accept(next);
         }
+    }
+
+    /** The transport compares the incarnations of hosts. Only a first replica shows that of its host. */
+    private static long hostIncarnationOf(MemberInfo member) {
+        return ReplicaIncarnation.hasReturned(member.incarnation()) ? 0 : member.incarnation();
     }
 }

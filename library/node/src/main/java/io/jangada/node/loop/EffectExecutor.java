@@ -64,13 +64,17 @@ public final class EffectExecutor<R> {
         this.background = background;
         this.requests = requests;
         this.stages = new CommandStages(meters);
-        this.deferred = new DeferredMessages(this::send);
+        this.deferred = new DeferredMessages(this::transmit);
         this.startIndex = raft.status().commitIndex();
         this.passedToApplier = startIndex;
     }
 
     /** Passes a message to the transport, which gets only base messages. The protocol tolerates duplicates. */
     void send(Message message) {
+        transmit(raft.address(message));
+    }
+
+    private void transmit(Message message) {
         transport.send(group, ExtensionCodec.encode(message));
     }
 
@@ -91,7 +95,8 @@ public final class EffectExecutor<R> {
             send(message);
         }
         for (var promise : effects.promises()) {
-            deferred.add(promise);
+            // The receiver is the replica that has asked, even if another one replaces it before the write ends.
+            deferred.add(new Effects.Promise(raft.address(promise.message()), promise.afterSequence()));
         }
         for (var position : effects.appended()) {
             requests.proposals().appended(position, passedToApplier);

@@ -3,6 +3,7 @@ package io.jangada.node.loop;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
@@ -55,7 +56,8 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageR
     }
 
     @Override
-    public void notSent(Message message) {
+    public void notSent(Message dropped) {
+        Message message = ReplicaMessage.unwrap(dropped);
         exit.notSent(message);
         if (Redelivery.isRequestOrAnswer(ExtensionCodec.decode(message))) {
             inbox.notSent(message);

@@ -11,6 +11,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.PeerProgress;
@@ -263,8 +264,9 @@ public final class NodeLoop<R> implements Worker {
             long nowNanos = clock.nanoTime();
             raft.receive(message, nowNanos, effects);
             carryOut(nowNanos);
-            meter.messageHandled(message, nowNanos);
-            reports.received(message, raftStatus, nowNanos);
+            Message content = ReplicaMessage.unwrap(message);
+            meter.messageHandled(content, nowNanos);
+            reports.received(content, raftStatus, nowNanos);
         }
     }
 

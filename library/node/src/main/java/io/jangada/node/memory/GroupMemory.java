@@ -5,6 +5,7 @@ import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.RepairResponse;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
 import java.util.List;
@@ -88,7 +89,8 @@ public final class GroupMemory {
         }
     }
 
-    private static long contentBytes(Message message) {
+    private static long contentBytes(Message received) {
+        Message message = ReplicaMessage.unwrap(received);
         if (message instanceof AppendRequest append) {
             return weightOf(append.entries());
         }

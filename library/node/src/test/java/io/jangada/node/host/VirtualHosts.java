@@ -15,6 +15,8 @@ import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.Group;
 import io.jangada.node.LocalNode;
 import io.jangada.node.MemoryStorage;
@@ -28,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /** Hosts in virtual time. As on real threads, a worker runs only after a signal or at its deadline. */
@@ -56,6 +59,9 @@ final class VirtualHosts {
     final Random random;
     Membership membership = Membership.ofVoters(NodeId.of(1), NodeId.of(2), NodeId.of(3));
     BiPredicate<GroupId, Message> lost = (group, message) -> false;
+    /** The hosts whose connections each node reports. */
+    List<Integer> connected = ALL;
+
     int maxDelayMillis;
     long groupMessages;
     long hostBytes;
@@ -65,6 +71,7 @@ final class VirtualHosts {
     private final Map<Place, LocalNode<String>> nodes = new LinkedHashMap<>();
     private final Map<Place, MemoryStorage> storages = new HashMap<>();
     private final Map<Place, MessageReceiver> receivers = new LinkedHashMap<>();
+    private final Map<Place, Integer> removals = new HashMap<>();
     private final List<Task> tasks = new ArrayList<>();
     private final List<Packet> network = new ArrayList<>();
     private long nowNanos = Group.MILLISECOND;
@@ -76,8 +83,9 @@ final class VirtualHosts {
     /** Starts a group on a host, and the host if it does not run. */
     void start(long host, long group) {
         Place place = new Place(host, group);
-        Options options = Options.DEFAULT.withLeaseReads(true).withIncarnation(host);
-        Membership initial = membership.isMember(NodeId.of(host)) ? membership : Membership.NONE;
+        int generation = removals.getOrDefault(place, 0);
+        Options options = Options.DEFAULT.withLeaseReads(true).withIncarnation(ReplicaIncarnation.of(host, generation));
+        Membership initial = generation == 0 && membership.isMember(NodeId.of(host)) ? membership : Membership.NONE;
         RaftConfig raft = new RaftConfig(
                 NodeId.of(host), initial, Timing.DEFAULT, Limits.DEFAULT, SnapshotLimits.DEFAULT, options);
         Transport transport = hosts.computeIfAbsent(host, this::startHost).forGroup(new GroupId(group));
@@ -102,6 +110,27 @@ final class VirtualHosts {
         requireNonNull(nodes.remove(place)).close();
         tasks.removeIf(task -> task.place.equals(place));
         requireNonNull(hosts.get(host)).forGroup(new GroupId(group)).close();
+    }
+
+    /** Stops a group and deletes its data. The next start creates a replica that joins. */
+    void remove(long host, long group) {
+        stop(host, group);
+        storages.remove(new Place(host, group));
+        removals.merge(new Place(host, group), 1, Integer::sum);
+    }
+
+    /** Delivers a message in the next step, even if such messages are lost. */
+    void deliver(long group, Message message) {
+        network.add(new Packet(new GroupId(group), message, nowNanos));
+    }
+
+    /** Reports a new connection from a host whose version has only these features. */
+    void announce(long host, Set<PeerFeature> features) {
+        receivers.forEach((place, receiver) -> {
+            if (place.host() != host) {
+                receiver.peerConnected(NodeId.of(host), host, features);
+            }
+        });
     }
 
     /** Ends a host without a message to the others. */
@@ -186,7 +215,7 @@ final class VirtualHosts {
         @Override
         public void register(GroupId group, MessageReceiver receiver) {
             receivers.put(new Place(host, group.value()), receiver);
-            ALL.stream()
+            connected.stream()
                     .filter(peer -> peer != host)
                     .forEach(peer -> receiver.peerConnected(NodeId.of(peer), peer, true));
         }

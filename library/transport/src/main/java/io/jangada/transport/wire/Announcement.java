@@ -40,6 +40,8 @@ public record Announcement(Set<PeerFeature> features, Map<GroupId, Long> identit
             case GROUP_IDENTITY -> "groups";
             case WITNESSES -> "witnesses";
             case RESTORES -> "restores";
+            case BATCHES -> "batches";
+            case REPLICAS -> "replicas";
         };
     }
 

@@ -19,6 +19,7 @@ import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
@@ -34,7 +35,9 @@ import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,14 +59,24 @@ public final class FrameDecoder {
         this.to = to;
     }
 
+    /** Decodes a frame that must contain exactly one message. See {@link #decodeAll}. */
+    public Frame decode(ByteBuffer source) throws MalformedFrameException {
+        List<Frame> messages = new ArrayList<>(1);
+        decodeAll(source, messages);
+        if (messages.size() != 1) {
+            throw new MalformedFrameException("frame with " + messages.size() + " messages instead of one");
+        }
+        return messages.get(0);
+    }
+
     /**
-     * Decodes the frame between the position and the limit of the big-endian source. {@link FrameLayout#sizeOf} must
-     * have accepted its length field.
+     * Decodes the frame between the position and the limit of the big-endian source, and adds its messages to the list.
+     * {@link FrameLayout#sizeOf} must have accepted its length field.
      *
      * @throws MalformedFrameException if no node of this version sends such bytes on this connection. The message
      *     contains the invalid value.
      */
-    public Frame decode(ByteBuffer source) throws MalformedFrameException {
+    public void decodeAll(ByteBuffer source, List<Frame> messages) throws MalformedFrameException {
         int start = source.position();
         int end = source.limit() - Protocol.CHECKSUM_BYTES;
         Protocol.requireChecksum("frame", source, start, end);
@@ -72,12 +85,52 @@ public final class FrameDecoder {
             throw new MalformedFrameException(
                     "frame of version " + version + " on a connection of version " + Protocol.VERSION);
         }
-        MessageType type = MessageType.ofCode(source.get(start + FrameLayout.TYPE_AT) & 0xff);
+        int code = source.get(start + FrameLayout.TYPE_AT) & 0xff;
+        if (code == FrameLayout.BATCH_TYPE) {
+            requireNode("from", source.getLong(start + FrameLayout.BATCH_FROM_AT), from);
+            requireNode("to", source.getLong(start + FrameLayout.BATCH_TO_AT), to);
+            int first = start + FrameLayout.BATCH_PARTS_AT;
+            ByteBuffer parts = source.slice(first, end - first);
+            while (parts.hasRemaining()) {
+                messages.add(part(parts));
+            }
+            return;
+        }
+        MessageType type = MessageType.ofCode(code);
         requireNode("from", source.getLong(start + FrameLayout.FROM_AT), from);
         requireNode("to", source.getLong(start + FrameLayout.TO_AT), to);
         long group = source.getLong(start + FrameLayout.GROUP_AT);
         long term = position("term", source.getLong(start + FrameLayout.TERM_AT));
         ByteBuffer body = source.slice(start + FrameLayout.BODY_AT, end - start - FrameLayout.BODY_AT);
+        messages.add(new Frame(group, wholeMessage(type, term, body)));
+    }
+
+    /** Decodes the next message of a batch. */
+    private Frame part(ByteBuffer parts) throws MalformedFrameException {
+        int code = parts.get(parts.position()) & 0xff;
+        boolean hasReplicas = (code & FrameLayout.HAS_REPLICAS) != 0;
+        int left = parts.remaining() - FrameLayout.PART_HEADER_BYTES - (hasReplicas ? FrameLayout.REPLICAS_BYTES : 0);
+        if (left < 0) {
+            throw new MalformedFrameException("batch with " + parts.remaining() + " bytes after its last message");
+        }
+        MessageType type = MessageType.ofCode(parts.get() & 0xff & ~FrameLayout.HAS_REPLICAS);
+        int length = parts.getInt();
+        if (length < 0 || length > left) {
+            throw new MalformedFrameException(type + " in a batch that claims a length of "
+                    + Integer.toUnsignedString(length) + " bytes where " + left + " are left");
+        }
+        long group = parts.getLong();
+        long term = term(parts);
+        long sender = hasReplicas ? parts.getLong() : 0;
+        long receiver = hasReplicas ? parts.getLong() : 0;
+        int end = parts.limit();
+        Message message = wholeMessage(type, term, parts.limit(parts.position() + length));
+        parts.limit(end);
+        return new Frame(group, hasReplicas ? new ReplicaMessage(message, sender, receiver) : message);
+    }
+
+    /** Decodes a message whose body ends at the limit of the buffer. */
+    private Message wholeMessage(MessageType type, long term, ByteBuffer body) throws MalformedFrameException {
         int variable = body.remaining() - type.fixedBytes();
         if (variable < 0 || (variable > 0 && !type.varies())) {
             throw new MalformedFrameException(type + " with a body of " + body.remaining() + " bytes; it has "
@@ -87,7 +140,7 @@ public final class FrameDecoder {
         if (body.hasRemaining()) {
             throw new MalformedFrameException(type + " with " + body.remaining() + " bytes after its end");
         }
-        return new Frame(group, message);
+        return message;
     }
 
     private Message message(MessageType type, long term, ByteBuffer body) throws MalformedFrameException {

@@ -18,6 +18,7 @@ import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.message.TimeoutNow;
@@ -41,6 +42,10 @@ public final class FrameEncoder implements MessageHandler {
 
     /** Writes the frame at the position of the buffer, which must have room for {@link OutgoingFrame#size()} bytes. */
     public void encode(OutgoingFrame frame) {
+        if (frame.needsBatch()) {
+            encodeBatch(List.of(frame));
+            return;
+        }
         Message message = frame.message();
         int start = target.position();
         int size = Math.toIntExact(frame.size());
@@ -51,14 +56,50 @@ public final class FrameEncoder implements MessageHandler {
         target.putLong(message.from().value());
         target.putLong(message.to().value());
         target.putLong(message.term());
-        membership = frame.membership();
-        message.accept(this);
-        int end = start + size - Protocol.CHECKSUM_BYTES;
-        if (target.position() != end) {
-            throw new IllegalStateException("encoded " + message + " into " + (target.position() - start)
-                    + " bytes instead of " + (end - start));
+        putBody(frame);
+        target.putInt(Protocol.checksum(target, start, target.position()));
+    }
+
+    /**
+     * Writes messages with the same sender and receiver as one frame. It needs at most the sum of their
+     * {@linkplain OutgoingFrame#size() sizes}, if there are several.
+     */
+    public void encodeBatch(List<OutgoingFrame> frames) {
+        int start = target.position();
+        Message first = frames.get(0).message();
+        target.putInt(0);
+        target.put((byte) Protocol.VERSION);
+        target.put((byte) FrameLayout.BATCH_TYPE);
+        target.putLong(first.from().value());
+        target.putLong(first.to().value());
+        for (int i = 0; i < frames.size(); i++) {
+            putPart(frames.get(i));
         }
+        int end = target.position();
+        target.putInt(start, end + Protocol.CHECKSUM_BYTES - start - FrameLayout.LENGTH_BYTES);
         target.putInt(Protocol.checksum(target, start, end));
+    }
+
+    private void putPart(OutgoingFrame frame) {
+        target.put((byte) (frame.type().code() | (frame.needsBatch() ? FrameLayout.HAS_REPLICAS : 0)));
+        target.putInt(Math.toIntExact(frame.bodyBytes()));
+        target.putLong(frame.group().value());
+        target.putLong(frame.message().term());
+        if (frame.message() instanceof ReplicaMessage envelope) {
+            target.putLong(envelope.sender());
+            target.putLong(envelope.receiver());
+        }
+        putBody(frame);
+    }
+
+    private void putBody(OutgoingFrame frame) {
+        int start = target.position();
+        membership = frame.membership();
+        ReplicaMessage.unwrap(frame.message()).accept(this);
+        if (target.position() - start != frame.bodyBytes()) {
+            throw new IllegalStateException("encoded the body of " + frame.message() + " into "
+                    + (target.position() - start) + " bytes instead of " + frame.bodyBytes());
+        }
     }
 
     @Override

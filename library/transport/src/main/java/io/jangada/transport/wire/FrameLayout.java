@@ -17,6 +17,24 @@ public final class FrameLayout {
     /** The size of a frame without its body: the common fields and the checksum. */
     public static final int OVERHEAD_BYTES = BODY_AT + Protocol.CHECKSUM_BYTES;
 
+    /** The type of a frame with several messages. Its header has the sender and the receiver, but no group or term. */
+    static final int BATCH_TYPE = 21;
+
+    static final int BATCH_FROM_AT = 6;
+    static final int BATCH_TO_AT = 14;
+    static final int BATCH_PARTS_AT = 22;
+
+    /** The size of a batch without its messages. */
+    static final int BATCH_OVERHEAD_BYTES = BATCH_PARTS_AT + Protocol.CHECKSUM_BYTES;
+
+    /** The fields before the body of a message in a batch: type, length of the body, group and term. */
+    static final int PART_HEADER_BYTES = 21;
+
+    /** The bit in the type of a message in a batch which shows that two replicas follow the term. */
+    static final int HAS_REPLICAS = 0x80;
+
+    static final int REPLICAS_BYTES = 16;
+
     private FrameLayout() {}
 
     /**

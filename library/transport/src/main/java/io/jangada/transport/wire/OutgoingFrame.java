@@ -19,6 +19,7 @@ import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.message.TimeoutNow;
@@ -41,7 +42,7 @@ public final class OutgoingFrame implements MessageHandler {
     private final GroupId group;
     private final Message message;
     private MessageType type = MessageType.VOTE_RESPONSE;
-    private long size;
+    private long bodyBytes;
     private byte[] membership = NOTHING;
 
     private OutgoingFrame(GroupId group, Message message) {
@@ -57,7 +58,7 @@ public final class OutgoingFrame implements MessageHandler {
      */
     public static OutgoingFrame of(GroupId group, Message message) {
         OutgoingFrame frame = new OutgoingFrame(group, message);
-        message.accept(frame);
+        ReplicaMessage.unwrap(message).accept(frame);
         return frame;
     }
 
@@ -74,7 +75,20 @@ public final class OutgoingFrame implements MessageHandler {
      * frames.
      */
     public long size() {
-        return size;
+        return needsBatch() ? FrameLayout.BATCH_OVERHEAD_BYTES + sizeInBatch() : FrameLayout.OVERHEAD_BYTES + bodyBytes;
+    }
+
+    /** Returns whether the message names its replicas. Only a batch has fields for them. */
+    public boolean needsBatch() {
+        return message instanceof ReplicaMessage;
+    }
+
+    long sizeInBatch() {
+        return FrameLayout.PART_HEADER_BYTES + (needsBatch() ? FrameLayout.REPLICAS_BYTES : 0) + bodyBytes;
+    }
+
+    long bodyBytes() {
+        return bodyBytes;
     }
 
     /** Returns the kind of connection that carries the message. */
@@ -93,7 +107,7 @@ public final class OutgoingFrame implements MessageHandler {
 
     private void is(MessageType type, long variableBytes) {
         this.type = type;
-        this.size = FrameLayout.OVERHEAD_BYTES + type.fixedBytes() + variableBytes;
+        this.bodyBytes = type.fixedBytes() + variableBytes;
     }
 
     @Override

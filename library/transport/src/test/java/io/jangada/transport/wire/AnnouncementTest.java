@@ -14,7 +14,7 @@ class AnnouncementTest {
 
     @Test
     void thisVersionAnnouncesAllFeatures() {
-        String text = "groups witnesses restores 1=7f 1a=ffffffffffffffff";
+        String text = "groups witnesses restores batches replicas 1=7f 1a=ffffffffffffffff";
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
         assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
@@ -28,7 +28,7 @@ class AnnouncementTest {
 
     @Test
     void theWordsOfLaterVersionsAreIgnored() {
-        assertThat(Announcement.ofText("groups witnesses restores later 1=7f 1a=ffffffffffffffff"))
+        assertThat(Announcement.ofText("groups witnesses restores batches replicas later 1=7f 1a=ffffffffffffffff"))
                 .isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
 }

@@ -12,9 +12,11 @@ import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageHandler;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.Entry;
@@ -25,7 +27,10 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -73,6 +78,81 @@ class FrameRoundTripTest {
             target.position(target.position() + size);
         }
         assertThat(target.hasRemaining()).isFalse();
+    }
+
+    private static List<Frame> randomBatch(SplittableRandom random) {
+        List<Frame> messages = new ArrayList<>();
+        for (int left = 2 + random.nextInt(5); left > 0; left--) {
+            Message message = Frames.randomMessage(random, FROM, TO);
+            messages.add(new Frame(
+                    random.nextLong(),
+                    random.nextBoolean()
+                            ? message
+                            : new ReplicaMessage(message, random.nextLong(), random.nextLong())));
+        }
+        return messages;
+    }
+
+    /** The buffer has the size that the send queue allocates. */
+    private static byte[] encodeBatch(List<Frame> messages) {
+        List<OutgoingFrame> frames = messages.stream()
+                .map(frame -> OutgoingFrame.of(new GroupId(frame.group()), frame.message()))
+                .toList();
+        ByteBuffer target = ByteBuffer.allocate(
+                Math.toIntExact(frames.stream().mapToLong(OutgoingFrame::size).sum()));
+        new FrameEncoder(target).encodeBatch(frames);
+        return Arrays.copyOf(target.array(), target.position());
+    }
+
+    private static List<Frame> decodeBatch(byte[] bytes) throws MalformedFrameException {
+        List<Frame> decoded = new ArrayList<>();
+        new FrameDecoder(FROM, TO).decodeAll(ByteBuffer.wrap(bytes), decoded);
+        return decoded;
+    }
+
+    @Test
+    void everyBatchComesBackEqual() throws MalformedFrameException {
+        SplittableRandom random = new SplittableRandom(5);
+        for (int i = 0; i < 2_000; i++) {
+            List<Frame> messages = randomBatch(random);
+            byte[] bytes = encodeBatch(messages);
+            assertThat(FrameLayout.sizeOf(ByteBuffer.wrap(bytes).getInt(), 1 << 20))
+                    .isEqualTo(bytes.length);
+            assertThat(decodeBatch(bytes)).isEqualTo(messages);
+
+            Frame first = messages.get(0);
+            assertThat(Frames.decode(FROM, TO, Frames.encode(new GroupId(first.group()), first.message())))
+                    .isEqualTo(first);
+        }
+    }
+
+    @Test
+    void aBatchHasTheDocumentedLayout() {
+        Message plain = new TimeoutNow(FROM, TO, 7);
+        byte[] bytes = encodeBatch(List.of(new Frame(1, plain), new Frame(2, new ReplicaMessage(plain, 3, 4))));
+
+        assertThat(HexFormat.of().formatHex(bytes, 0, bytes.length - 4))
+                .isEqualTo(("00000050 03 15 00000000000000a1 fffffffffffffffe"
+                                + "0e 00000000 0000000000000001 0000000000000007"
+                                + "8e 00000000 0000000000000002 0000000000000007 0000000000000003 0000000000000004")
+                        .replace(" ", ""));
+    }
+
+    @Test
+    void damagedBatchesAreRefusedWithAReasonAndNothingElse() {
+        SplittableRandom random = new SplittableRandom(6);
+        int refusedWithValidChecksum = 0;
+        for (int i = 0; i < DAMAGED_FRAMES / 5; i++) {
+            byte[] damaged = Frames.mutate(random, encodeBatch(randomBatch(random)), encodeBatch(randomBatch(random)));
+            try {
+                if (damaged.length >= FrameLayout.OVERHEAD_BYTES) {
+                    decodeBatch(Frames.withChecksum(damaged));
+                }
+            } catch (MalformedFrameException e) {
+                refusedWithValidChecksum++;
+            }
+        }
+        assertThat(refusedWithValidChecksum).isGreaterThan(DAMAGED_FRAMES / 20);
     }
 
     @Test

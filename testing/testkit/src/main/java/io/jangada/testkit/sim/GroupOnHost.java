@@ -141,11 +141,14 @@ final class GroupOnHost {
     private void checkRemoved(RecordedHost running) throws IOException {
         require(!host.disks().has(group), "was removed, but has a folder");
         require(!running.remove(group), "was removed twice");
+        if (initial.isNone()) {
+            return;
+        }
         try {
             start(running).close();
             fail("HostCatalog", "was removed, but starts again");
         } catch (IllegalStateException expected) {
-            // Without its votes and entries, the node must not return.
+            // Without its votes and entries, the node may only join.
         }
     }
 

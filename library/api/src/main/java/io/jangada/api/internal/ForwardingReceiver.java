@@ -1,0 +1,56 @@
+package io.jangada.api.internal;
+
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import java.util.Set;
+
+/** A receiver that handles the messages itself, and passes all other calls to another receiver. */
+public abstract class ForwardingReceiver implements MessageReceiver {
+    private final MessageReceiver receiver;
+
+    protected ForwardingReceiver(MessageReceiver receiver) {
+        this.receiver = receiver;
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation) {
+        receiver.peerConnected(peer, incarnation);
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
+        receiver.peerConnected(peer, incarnation, readsIdentity);
+    }
+
+    @Override
+    public void peerReadsWitnesses(NodeId peer, boolean reads) {
+        receiver.peerReadsWitnesses(peer, reads);
+    }
+
+    @Override
+    public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+        receiver.peerConnected(peer, incarnation, features);
+    }
+
+    @Override
+    public void peerRefused(NodeId peer) {
+        receiver.peerRefused(peer);
+    }
+
+    @Override
+    public void peerDisowned(NodeId peer) {
+        receiver.peerDisowned(peer);
+    }
+
+    @Override
+    public void peerKnowsGroup(NodeId peer, boolean knows) {
+        receiver.peerKnowsGroup(peer, knows);
+    }
+
+    @Override
+    public void notSent(Message message) {
+        receiver.notSent(message);
+    }
+}
