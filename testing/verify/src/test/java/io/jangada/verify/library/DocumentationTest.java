@@ -48,7 +48,10 @@ final class DocumentationTest {
             while (link.find()) {
                 String path = link.group(1);
                 Path target = path.isEmpty() ? page : page.resolveSibling(path).normalize();
-                if (!path.contains("://") && !anchorsOf(target).contains(link.group(2))) {
+                // SpecificationTest checks the links to lines of the specification.
+                if (!path.contains("://")
+                        && !path.endsWith(".tla")
+                        && !anchorsOf(target).contains(link.group(2))) {
                     broken.add(SourceTree.root().relativize(page) + " -> " + path + "#" + link.group(2));
                 }
             }

@@ -1,0 +1,5 @@
+/** Checks the TLA+ specification in {@code docs/internals/tla} with TLC. */
+@NullMarked
+package io.jangada.verify.specification;
+
+import org.jspecify.annotations.NullMarked;
