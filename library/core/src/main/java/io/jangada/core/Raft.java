@@ -3,7 +3,10 @@ package io.jangada.core;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.Recovered;
 import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.DiskStall;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
@@ -71,8 +74,43 @@ public final class Raft {
     }
 
     /**
-     * Returns a message of the latest step as it must be sent: in a {@link io.jangada.core.message.ReplicaMessage} if
-     * its sender or its receiver has returned to a host, and otherwise unchanged. Only hosts need this method.
+     * Returns whether {@link #receiveAll} accepts two messages in one step: forwarded commands of one sender and term,
+     * or the responses to them.
+     */
+    public static boolean canShareStep(Message first, Message next) {
+        if (first instanceof ReplicaMessage one && next instanceof ReplicaMessage other) {
+            return one.sender() == other.sender()
+                    && one.receiver() == other.receiver()
+                    && canShareStep(one.message(), other.message());
+        }
+        return (isCommand(first)
+                        ? isCommand(next)
+                        : first instanceof ForwardResponse && next instanceof ForwardResponse)
+                && first.term() == next.term()
+                && first.from().equals(next.from());
+    }
+
+    private static boolean isCommand(Message message) {
+        return message instanceof ForwardRequest && ExtensionCodec.decode(message) instanceof ForwardRequest;
+    }
+
+    /**
+     * Handles several messages in one step, so that their commands share one write and one append to each follower.
+     *
+     * @throws IllegalArgumentException unless all {@linkplain #canShareStep can share a step} with the first
+     */
+    public void receiveAll(List<Message> messages, long nowNanos, Effects effects) {
+        for (Message next : messages) {
+            if (!canShareStep(messages.get(0), next)) {
+                throw new IllegalArgumentException(next + " cannot share a step with " + messages.get(0));
+            }
+        }
+        roles.receive(messages, nowNanos, effects);
+    }
+
+    /**
+     * Returns a message of the latest step as it must be sent: in a {@link ReplicaMessage} if its sender or its
+     * receiver has returned to a host, and otherwise unchanged. Only hosts need this method.
      */
     public Message address(Message message) {
         return roles.address(message);

@@ -215,6 +215,22 @@ class LeaderTest {
     }
 
     @Test
+    void forwardedProposalsOfOneStepAreSentEvenIfTheLastIsACopy() {
+        Core core = Core.settledLeader();
+        ForwardRequest first = new ForwardRequest(A, ME, 5, 9, Core.COMMAND);
+        Effects effects = new Effects();
+        core.raft.receiveAll(List.of(first, new ForwardRequest(A, ME, 5, 10, Core.COMMAND), first), core.now, effects);
+        assertThat(effects.messages())
+                .filteredOn(AppendRequest.class::isInstance)
+                .extracting(message -> ((AppendRequest) message).entries().size())
+                .containsExactly(2, 2);
+        assertThat(Raft.canShareStep(first, new ForwardRequest(A, ME, 6, 11, Core.COMMAND)))
+                .isFalse();
+        assertThat(Raft.canShareStep(first, AppendResponse.matched(A, ME, 5, 6)))
+                .isFalse();
+    }
+
+    @Test
     void rejectsProposalsWhileTheLimitsAreReached() {
         Core core = Core.settledLeader(new Limits(64, 100, 3, 200, 64, 150, 20));
         assertThat(core.propose(1, 2, 3).refused()).containsExactly(new Effects.Refused(3, Refusal.OVERLOADED, ME));

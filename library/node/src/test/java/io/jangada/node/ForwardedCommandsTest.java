@@ -14,10 +14,13 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Commands that a follower forwards while it has no connection to the leader. */
+/** Commands that a follower forwards, mostly while it has no connection to the leader. */
 class ForwardedCommandsTest {
     private final Group group = new Group(3, true);
     private final LocalNode<String> leader = group.elect();
@@ -36,6 +39,21 @@ class ForwardedCommandsTest {
         group.connectAll();
         group.pass(200);
         assertThat(command).isCompletedWithValue("a#1");
+    }
+
+    @Test
+    void commandsThatArriveTogetherShareOneAppend() {
+        List<Integer> sizes = new ArrayList<>();
+        group.lost = message -> {
+            if (message instanceof AppendRequest append && !append.entries().isEmpty()) {
+                sizes.add(append.entries().size());
+            }
+            return false;
+        };
+        List<CompletableFuture<String>> commands = follower.proposeAll(Collections.nCopies(50, Group.bytes("a")));
+        group.pass(200);
+        assertThat(commands.get(49)).isCompletedWithValue("a#50");
+        assertThat(sizes).containsExactly(50, 50);
     }
 
     @Test

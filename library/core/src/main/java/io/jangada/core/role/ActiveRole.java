@@ -68,6 +68,9 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
     /** Called once, when this role ends and before the term changes. */
     void leave() {}
 
+    /** Called after the last message of a step. */
+    void messagesHandled() {}
+
     /** The free disk space is in {@link DiskSpace} already. */
     @Override
     public final void onSpace(Event.Space event) {}

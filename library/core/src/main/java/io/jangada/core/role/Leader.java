@@ -258,6 +258,11 @@ final class Leader extends ActiveRole {
     }
 
     @Override
+    void messagesHandled() {
+        proposals.sendForwarded();
+    }
+
+    @Override
     public void onAppendTime(Event.AppendTime event) {
         if (acceptsWork()) {
             proposals.appendTime(event.epochMillis());

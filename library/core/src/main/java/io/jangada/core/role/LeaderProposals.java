@@ -22,6 +22,8 @@ final class LeaderProposals {
 
     /** See {@link LeaderRestore}. */
     private boolean reserved;
+    /** True if this step has appended a forwarded command. */
+    private boolean hasForwarded;
 
     LeaderProposals(Context context, Replicator replicator, HeartbeatRounds rounds) {
         this.context = context;
@@ -75,7 +77,15 @@ final class LeaderProposals {
         }
         Entry entry = append(request.command());
         respond(request, ForwardOutcome.APPENDED, entry.index(), entry.term());
-        replicator.sendToAll(context.now(), context.out());
+        hasForwarded = true;
+    }
+
+    /** Sends the forwarded commands of this step together. */
+    void sendForwarded() {
+        if (hasForwarded) {
+            hasForwarded = false;
+            replicator.sendToAll(context.now(), context.out());
+        }
     }
 
     /** Returns why this command is rejected now, or null. */

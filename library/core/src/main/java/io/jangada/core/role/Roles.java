@@ -63,6 +63,23 @@ public final class Roles {
             return;
         }
         context.beginStep(nowNanos, effects);
+        handle(received);
+        transitions.role().messagesHandled();
+        endStep(effects);
+    }
+
+    /** Handles messages of one run of {@code Raft.receiveAll}. Only the first can change the role. */
+    public void receive(List<Message> run, long nowNanos, Effects effects) {
+        if (context.isStopped()) {
+            return;
+        }
+        context.beginStep(nowNanos, effects);
+        run.forEach(this::handle);
+        transitions.role().messagesHandled();
+        endStep(effects);
+    }
+
+    private void handle(Message received) {
         Message message = ReplicaMessage.unwrap(received);
         // These checks also answer nodes that the gate rejects.
         boolean handled = SenderFilter.isForThisNode(context, message)
@@ -72,7 +89,6 @@ public final class Roles {
         if (!handled && gate.receive(message)) {
             removal.observe(message);
         }
-        endStep(effects);
     }
 
     private void endStep(Effects effects) {

@@ -257,12 +257,18 @@ public final class NodeLoop<R> implements Worker {
     }
 
     private void takeMessages() {
-        Message message = inbox.pollMessage();
-        for (int taken = 0;
-                message != null && failure == null;
-                message = ++taken < MESSAGES_PER_TURN ? inbox.pollMessage() : null) {
+        for (int steps = 0; steps < MESSAGES_PER_TURN && failure == null; steps++) {
+            Message message = inbox.pollMessage();
+            if (message == null) {
+                return;
+            }
+            List<Message> run = inbox.pollRunOf(message);
             long nowNanos = clock.nanoTime();
-            raft.receive(message, nowNanos, effects);
+            if (run.isEmpty()) {
+                raft.receive(message, nowNanos, effects);
+            } else {
+                raft.receiveAll(run, nowNanos, effects);
+            }
             carryOut(nowNanos);
             Message content = ReplicaMessage.unwrap(message);
             meter.messageHandled(content, nowNanos);

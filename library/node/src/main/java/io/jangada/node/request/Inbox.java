@@ -1,6 +1,7 @@
 package io.jangada.node.request;
 
 import io.jangada.api.StorageSpace;
+import io.jangada.core.Raft;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
@@ -8,6 +9,7 @@ import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.memory.HostMemory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Inbox<R> {
     private static final int MAX_OPERATIONS = 256;
     private static final int CHUNK = 128;
+    private static final int MAX_RUN = 1_024;
 
     /** A report of one of the node's own workers. */
     public sealed interface Report {}
@@ -294,6 +297,25 @@ public final class Inbox<R> {
             memory.release(message);
         }
         return message;
+    }
+
+    /**
+     * Takes the messages that {@linkplain Raft#canShareStep can share a step} with the one that was just taken. Returns
+     * them after that message, or an empty list if there are none.
+     */
+    public List<Message> pollRunOf(Message first) {
+        Message next = messages.peek();
+        if (next == null || !Raft.canShareStep(first, next)) {
+            return List.of();
+        }
+        List<Message> run = new ArrayList<>();
+        run.add(first);
+        while (next != null && run.size() < MAX_RUN && Raft.canShareStep(first, next)) {
+            run.add(next);
+            pollMessage();
+            next = messages.peek();
+        }
+        return run;
     }
 
     /** Returns whether the loop has nothing to take now. */
