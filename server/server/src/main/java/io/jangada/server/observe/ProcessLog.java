@@ -54,6 +54,10 @@ public final class ProcessLog {
                 logger.setLevel(level);
             }
         }
+        if (settings.rotation() != null && appenders.stream().noneMatch(FileAppender.class::isInstance)) {
+            context.getLogger(ProcessLog.class)
+                    .warn("--enable-log-rotation has no effect, because --log-outputs contains no file");
+        }
     }
 
     private static OutputStreamAppender<ILoggingEvent> appender(

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.read.ListAppender;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.LogRotation;
 import io.jangada.server.config.LogSettings;
@@ -39,6 +41,27 @@ class LogRotationTest {
     LogRotationTest(@TempDir Path folder) {
         this.folder = folder;
         this.file = folder.resolve("a.log");
+    }
+
+    @Test
+    void rotationWithoutAFileIsReported() {
+        LoggerContext context = new LoggerContext();
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        context.getLogger(ProcessLog.class).addAppender(lines);
+        context.getLogger(ProcessLog.class).setAdditive(false);
+        try {
+            LogSettings withFile = settings("{}");
+            ProcessLog.configure(context, withFile);
+            assertThat(lines.list).isEmpty();
+            ProcessLog.configure(
+                    context,
+                    new LogSettings(withFile.level(), false, List.of(LogSettings.STDERR), withFile.rotation()));
+            assertThat(lines.list).singleElement().asString().contains("--enable-log-rotation has no effect");
+        } finally {
+            context.stop();
+        }
     }
 
     @Test
