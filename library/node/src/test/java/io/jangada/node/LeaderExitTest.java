@@ -2,7 +2,9 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.ReadLevel;
 import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.config.Options;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.TimeoutNow;
@@ -10,6 +12,7 @@ import io.jangada.core.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The leadership transfer before a close, in virtual time. */
@@ -62,6 +65,39 @@ class LeaderExitTest {
         group.pass(2_500);
         assertThat(Outcome.failureOf(command)).isInstanceOf(OutcomeUnknownException.class);
         assertThat(group.machine(nextLeader()).applied).containsExactly("a");
+    }
+
+    @Test
+    void theTransferWaitsForALeaseInUseAndLaterReadsAreCurrent() {
+        Group leased = new Group(new Group.Setup(3, Options.DEFAULT.withLeaseReads(true), SnapshotPolicy.ON_REQUEST));
+        LocalNode<String> old = leased.elect();
+        NodeId id = old.status().raft().self();
+        Supplier<CompletableFuture<List<String>>> read =
+                () -> old.read(ReadLevel.LEASE, () -> List.copyOf(leased.machine(id).applied));
+        leased.pass(200);
+        CompletableFuture<List<String>> first = read.get();
+        leased.settle();
+        assertThat(first).isCompleted();
+        CompletableFuture<Void> prepared = old.prepareClose();
+        leased.settle();
+        assertThat(old.status().raft().leads()).isTrue();
+
+        // The old leader learns nothing about its successor.
+        leased.lost = message ->
+                message.to().equals(id) && message.term() > old.status().raft().term();
+        LocalNode<String> follower = leased.followerOf(old);
+        while (follower.status().raft().leader().equals(id)
+                || follower.status().raft().leader().isNone()) {
+            assertThat(read.get()).isNotCompletedExceptionally();
+            leased.pass(10);
+        }
+        CompletableFuture<String> write = follower.propose(Group.bytes("a"));
+        leased.settle();
+        assertThat(write).isCompleted();
+        CompletableFuture<List<String>> later = read.get();
+        leased.settle();
+        assertThat(later).isNotCompleted();
+        assertThat(prepared).isNotDone();
     }
 
     @Test
