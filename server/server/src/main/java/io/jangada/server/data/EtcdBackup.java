@@ -58,8 +58,9 @@ final class EtcdBackup {
 
     /** Rejects the file {@code member/snap/db} of a running etcd, which locks the files of its write-ahead log. */
     static void requireStopped(Path file) throws IOException {
-        Path log = file.resolveSibling("../wal").normalize();
-        if (!file.endsWith("snap/db") || !Files.isDirectory(log) || !Files.isReadable(log)) {
+        Path real = file.toRealPath();
+        Path log = real.resolveSibling("../wal").normalize();
+        if (!real.endsWith("snap/db") || !Files.isDirectory(log) || !Files.isReadable(log)) {
             return;
         }
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "*.wal")) {

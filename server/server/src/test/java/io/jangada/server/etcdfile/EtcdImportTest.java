@@ -9,7 +9,9 @@ import io.jangada.etcd.auth.Role;
 import io.jangada.etcd.auth.User;
 import io.jangada.etcd.mvcc.KeyValue;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.server.auth.PasswordHash;
 import java.io.ByteArrayInputStream;
@@ -85,6 +87,25 @@ class EtcdImportTest {
                     .extracting(io.jangada.kv.auth.User::passwordHash)
                     .containsExactly(PasswordHash.OF_NO_PASSWORD_IN_BCRYPT);
             assertThat(store.auth().roles().values()).containsExactly(new io.jangada.kv.auth.Role("r", List.of()));
+        }
+    }
+
+    @Test
+    void aKeyWhoseLeaseIsMissingStaysAsInEtcd() throws IOException {
+        KeyValue orphan = KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setCreateRevision(2)
+                .setModRevision(2)
+                .setVersion(1)
+                .setLease(7)
+                .build();
+        buckets.put(EtcdSchema.KEYS, tree -> tree.add(EtcdSchema.position(2, 0, false), orphan.toByteArray()));
+        try (KeyValueStore store = restore(true)) {
+            Bytes all = Bytes.wrap(new byte[1]);
+            assertThat(store.range(RangeRequest.of(all, all)).kvs()).hasSize(1);
+            store.apply(2, 1, KvCommands.encode(new DeleteRangeRequest(all, all, false)));
+            store.batchApplied(2, 1);
+            assertThat(store.range(RangeRequest.of(all, all)).kvs()).isEmpty();
         }
     }
 

@@ -61,7 +61,8 @@ final class MovingFromEtcdTest {
             original = look(etcd);
             addUsers(ctl(etcd));
             ctl(etcd).call(ROOT, "snapshot", "save", file("etcd.db"));
-            assertThat(LocalCommand.run("snapshot", "status", database).output())
+            Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of(database));
+            assertThat(LocalCommand.run("snapshot", "status", link.toString()).output())
                     .contains("in use by a running etcd");
         }
         assertThat(jangada("snapshot", "status", database)).contains("write-ahead log", "at revision " + COMPACTED);
