@@ -37,8 +37,9 @@ final class ManualMachines implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.\\d\\.\\d(:\\d+)?");
     private static final Pattern FILE =
-            Pattern.compile("(?<=[ =])((certs|new|rescue)(/\\S+|(?= |$))|n\\d\\.yaml|backup-\\w+|both\\.crt)");
-    private static final Set<String> CLIENT_COMMANDS = Set.of("status", "put", "get", "member");
+            Pattern.compile("(?<=[ =])((certs|new|rescue)(/\\S+|(?= |$))|n\\d\\.yaml|backup-\\w+|"
+                    + "both\\.crt|\\w+\\.db|passwords\\.txt)");
+    private static final Set<String> CLIENT_COMMANDS = Set.of("status", "put", "get", "member", "transfer", "usage");
 
     final Map<String, String> environment = new TreeMap<>();
     /** The answer to questions for a password. */
@@ -86,7 +87,8 @@ final class ManualMachines implements AutoCloseable {
                                         .get(0)));
         return FILE.matcher(text.replace("jangada certs", "jangada\tcerts"))
                 .replaceAll(file -> Matcher.quoteReplacement(folder + "/" + file.group()))
-                .replace("/var/lib/jangada", dataOf(machine).toString());
+                .replace("/var/lib/jangada", dataOf(machine).toString())
+                .replace("/var/lib/etcd-new", folder.resolve("etcd-" + machine).toString());
     }
 
     /** Lets a printed host stand for the ports of another one. */

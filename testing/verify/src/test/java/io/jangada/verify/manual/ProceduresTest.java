@@ -9,6 +9,7 @@ import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
 import io.jangada.transport.x509.KeyedCertificate;
+import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.EtcdProcess;
 import io.jangada.verify.process.TreeRemoval;
 import io.jangada.verify.process.Waiting;
@@ -21,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,13 +46,16 @@ final class ProceduresTest {
         this.machines = new ManualMachines(folder);
     }
 
-    @BeforeEach
-    void startCluster() throws IOException {
+    private void startCluster() throws IOException {
+        startCluster(yaml -> yaml);
+    }
+
+    private void startCluster(UnaryOperator<String> settings) throws IOException {
         assumeTrue(EtcdProcess.programNamed("etcdctl").isPresent(), "etcdctl is not installed");
         List<String> commands = SETUP.commands();
         runForAll(commands.subList(0, 3));
         for (int machine : ALL) {
-            machines.configure(machine, yamlOf(machine));
+            machines.configure(machine, settings.apply(yamlOf(machine)));
         }
         start(ALL);
         runOnce(commands.subList(3, commands.size()));
@@ -66,6 +70,7 @@ final class ProceduresTest {
 
     @Test
     void membersAreAddedRemovedReplacedAndMoved() throws IOException {
+        startCluster();
         join(4, runOnce(members("Add a member")), 4);
         runOnce(members("Remove a member"));
         erase(4);
@@ -94,6 +99,7 @@ final class ProceduresTest {
 
     @Test
     void newAddressesAndALostPasswordKeepTheData() throws IOException {
+        startCluster();
         machines.stop(ALL);
         for (int machine : ALL) {
             machines.configure(machine, yamlOf(machine).replace("10.0.0.", "10.0.1."));
@@ -132,6 +138,7 @@ final class ProceduresTest {
 
     @Test
     void backupsAndARecoveryWorkWithoutAMajority() throws IOException {
+        startCluster();
         runOnce(ManualSection.of("backups", "Save").commands());
         runOnce(ManualSection.of("backups", "Verify").commands());
         erase(2, 3);
@@ -157,6 +164,7 @@ final class ProceduresTest {
 
     @Test
     void expiredCertificatesAndTheAuthorityAreReplaced() throws IOException {
+        startCluster();
         machines.stop(ALL);
         Path certs = folder.resolve("certs");
         KeyedCertificate authority = TlsCredentials.read(
@@ -189,6 +197,79 @@ final class ProceduresTest {
             }
             assertGreeting();
         }
+    }
+
+    @Test
+    void aRunningClusterMovesToTlsAndIsUpgraded() throws IOException {
+        startCluster(yaml -> yaml.replaceAll("https(://[\\d.]+:2380)", "http$1").replaceAll("(?m)^peer-.*\n", ""));
+        assertThat(memberList()).contains("http://");
+        for (String command :
+                ManualSection.of("tls", "Move a running cluster to TLS").commands()) {
+            for (int machine : ALL) {
+                machines.stop(machine);
+                machines.configure(machine, yamlOf(machine));
+                machines.run(machine, forMachine(machine, command));
+                machines.awaitServing();
+                assertGreeting();
+            }
+        }
+        awaitMembers(list -> list.contains(" n3 ") && !list.contains("http://"));
+
+        // All members run this version, so this checks only the commands.
+        List<String> upgrade =
+                ManualSection.of("../upgrading", "Upgrade a cluster").commands();
+        runOnce(upgrade.subList(0, 2));
+        for (int machine : ALL) {
+            if (machine == 3) {
+                machines.run(1, upgrade.get(4));
+            }
+            machines.stop(machine);
+            machines.run(machine, forMachine(machine, upgrade.get(2)));
+            machines.run(machine, forMachine(machine, upgrade.get(3)));
+        }
+        assertGreeting();
+    }
+
+    @Test
+    void theDataMovesToEtcdAndBack() throws IOException {
+        assumeTrue(EtcdProcess.program().isPresent(), "etcd is not installed");
+        startCluster();
+        runOnce(ManualSection.of("monitoring", "Usage by prefix").commands());
+        List<String> back =
+                ManualSection.of("moving-from-etcd", "Move back to etcd").commands();
+        assertThat(runOnce(back.subList(0, 2))).contains("No user with the role root can log in");
+        Files.writeString(folder.resolve("passwords.txt"), "root:" + machines.password);
+        runOnce(ManualSection.of("moving-from-etcd", "Passwords").commands());
+        erase(ALL);
+        String tool = EtcdProcess.programNamed("etcdutl").isPresent() ? "etcdutl" : "etcdctl";
+        String restore = back.get(2).replace("etcdutl", tool);
+        runForAll(List.of(restore));
+
+        List<String> move =
+                ManualSection.of("moving-from-etcd", "Move to Jangada").commands();
+        try (ChildProcess first = startEtcd(1);
+                ChildProcess second = startEtcd(2)) {
+            Waiting.until(
+                    "etcd has the key",
+                    LIMIT,
+                    () -> machines.tryTo(1, "etcdctl get greeting").output().contains("hello"),
+                    () -> first.log() + second.log());
+            machines.run(1, "etcdctl put greeting hello-from-etcd");
+            runForAll(move.subList(0, 2));
+        }
+        runForAll(move.subList(2, 3));
+        machines.awaitServing();
+        assertThat(machines.run(1, move.get(3))).contains("\"revision\":3");
+        assertThat(machines.run(1, "jangada get greeting")).contains("hello-from-etcd");
+    }
+
+    private ChildProcess startEtcd(int machine) {
+        String flags = " --name n1 --data-dir /var/lib/etcd-new --listen-peer-urls https://10.0.0.1:2380"
+                + " --listen-client-urls https://10.0.0.1:2379 --advertise-client-urls https://10.0.0.1:2379"
+                + " --cert-file certs/n1.crt --key-file certs/n1.key --trusted-ca-file certs/ca.crt"
+                + " --peer-cert-file certs/n1.crt --peer-key-file certs/n1.key --peer-trusted-ca-file certs/ca.crt";
+        String command = EtcdProcess.program().orElseThrow() + machines.real(machine, forMachine(machine, flags));
+        return ChildProcess.start(List.of(command.split(" ", -1)), folder, Map.of(), folder.resolve(machine + ".log"));
     }
 
     private static List<String> members(String heading) {
