@@ -7,8 +7,9 @@ import picocli.CommandLine.Option;
 /** The options of etcdutl that raise the revision, for commands that can lose the newest writes. */
 final class BumpOptions {
     /** The warning for a command that was run without these options. */
-    static final String WARNING = "If clients have seen a later revision, their watches will miss changes without an"
-            + " error. To end these watches, ";
+    static final String WARNING =
+            "If a client has seen a later revision, its watch can miss changes: the server detects it only until the"
+                    + " cluster reaches that revision again. To end all such watches, ";
 
     static final String EXAMPLE = "--bump-revision 1000000000 --mark-compacted";
 

@@ -91,6 +91,9 @@ final class RecoverCommand implements Callable<Integer> {
                 out().println("Nothing was changed.");
                 return ExitCode.FAILED;
             }
+            if (bump.isNone()) {
+                recovery.markRevisionsAsReused();
+            }
             recovery.setRaising(!bump.isNone());
             ForcedMembership.Survivor done = recovery.force(after);
             if (!bump.isNone()) {

@@ -314,7 +314,7 @@ public final class JangadaServer implements AutoCloseable {
         return budget;
     }
 
-    private Backend backend(NodeFactory.Started started) {
+    private Backend backend(NodeFactory.Started started) throws IOException {
         KeyValueStore store = started.store();
         RaftNode<KvResponse> node = started.node();
         Identity identity = requireNonNull(nodes).identity();
@@ -339,7 +339,8 @@ public final class JangadaServer implements AutoCloseable {
                 new AccessControl(store, tokens(), config.security().clients().identifiesUsers()),
                 config.limits(),
                 budget,
-                config.timing());
+                config.timing(),
+                data.restoredAt());
     }
 
     private Tokens tokens() {

@@ -24,6 +24,7 @@ import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -65,7 +66,8 @@ public final class TestMember implements AutoCloseable {
                         128,
                         BackupSettings.DEFAULT),
                 budget,
-                Timing.DEFAULT);
+                Timing.DEFAULT,
+                Instant.EPOCH);
     }
 
     /** Sets the voters of the cluster; its identity is 0 if there may be older members. */

@@ -13,8 +13,13 @@ import io.jangada.server.cluster.LocalMember;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget;
+import java.time.Instant;
 
-/** The objects that the services use to access the node and its store. */
+/**
+ * The objects that the services use to access the node and its store.
+ *
+ * @param restoredAt the time of the last restore or recovery that has not raised the revision, or the epoch
+ */
 public record Backend(
         RaftNode<KvResponse> node,
         KeyValueStore store,
@@ -27,5 +32,6 @@ public record Backend(
         AccessControl access,
         ServerLimits limits,
         ClientBudget budget,
-        Timing timing)
+        Timing timing,
+        Instant restoredAt)
         implements LocalMember {}

@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 /** The Watch service. Each call carries any number of watches. */
 final class WatchService extends WatchGrpc.WatchImplBase {
     private final KeyValueStore store;
+    private final Backend backend;
     private final AccessControl access;
     private final EtcdHeaders headers;
     private final Executor storeReads;
@@ -31,6 +32,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     private record EncodedHeader(long revision, long term, Bytes bytes) {}
 
     WatchService(Backend backend, EtcdHeaders headers, OpenStreams streams) {
+        this.backend = backend;
         this.store = backend.store();
         this.access = backend.access();
         this.headers = headers;
@@ -43,6 +45,10 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> observer) {
         return new WatchStream(this, observer, streams).begin();
+    }
+
+    Backend backend() {
+        return backend;
     }
 
     KeyValueStore store() {

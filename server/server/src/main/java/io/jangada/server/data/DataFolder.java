@@ -26,7 +26,7 @@ final class DataFolder implements AutoCloseable {
             "raft/raft.db", "Consul, Nomad or Vault",
             "version-2", "ZooKeeper");
 
-    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|RAISING|raft|kv";
+    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|RAISING|RESTORED|raft|kv";
 
     private final Path path;
     private final FileChannel lockFile;

@@ -11,6 +11,7 @@ import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,11 @@ public final class DataOnDisk implements ServerData {
             placeSegments();
         }
         return identity;
+    }
+
+    @Override
+    public Instant restoredAt() throws IOException {
+        return new RestoreMark(folder.path()).time();
     }
 
     private void placeSegments() {

@@ -148,6 +148,11 @@ public final class ForcedRecovery implements AutoCloseable {
         RealDisk.open(folder.path()).sync();
     }
 
+    /** Records that the cluster continues without a raised revision. */
+    public void markRevisionsAsReused() throws IOException {
+        new RestoreMark(folder.path()).write();
+    }
+
     /** Writes the membership to the log. Repeating this is harmless. */
     public ForcedMembership.Survivor force(Membership membership) {
         try {

@@ -132,6 +132,9 @@ public final class Restoration {
         force(staging);
         Files.move(log, folder.log(), StandardCopyOption.ATOMIC_MOVE);
         Files.delete(staging);
+        if (bump.isNone()) {
+            new RestoreMark(folder.path()).write();
+        }
         Identity self = identity[0];
         new IdentityFile(folder.path()).write(self);
         Path parent = folder.path().toAbsolutePath().getParent();
@@ -168,6 +171,7 @@ public final class Restoration {
     private static void undo(DataFolder folder, @Nullable Path made, boolean locked) throws IOException {
         remove(folder.path().resolve("MEMBER"));
         remove(folder.path().resolve("MEMBER.tmp"));
+        remove(new RestoreMark(folder.path()).file());
         remove(folder.log());
         remove(folder.path().resolve(STAGING));
         if (!locked) {

@@ -6,6 +6,7 @@ import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.StartException;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The data of one server: its identity, its store and its log. Close it after the store and the node. */
@@ -21,6 +22,11 @@ public interface ServerData extends AutoCloseable {
      * @throws StartException if it cannot be determined
      */
     Identity identity(@Nullable PeerTls tls) throws IOException;
+
+    /** Returns the time of the last restore or recovery that has not raised the revision, or the epoch. */
+    default Instant restoredAt() throws IOException {
+        return Instant.EPOCH;
+    }
 
     /** Opens the store of the server with this identity. */
     KeyValueStore openStore(Identity identity) throws IOException;

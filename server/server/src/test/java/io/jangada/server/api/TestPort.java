@@ -29,6 +29,7 @@ import io.jangada.server.config.TokenSettings;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.net.ClientBudget;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -90,7 +91,8 @@ public final class TestPort implements AutoCloseable {
                 access,
                 limits,
                 memory,
-                Timing.DEFAULT);
+                Timing.DEFAULT,
+                Instant.EPOCH);
         port = ClientPort.open(
                 backend, ClientListeners.of(List.of(new HttpUrl("127.0.0.1", 0))), TlsSettings.NONE, null);
     }

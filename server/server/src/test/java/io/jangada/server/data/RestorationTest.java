@@ -50,7 +50,7 @@ class RestorationTest {
     void aRestoredLogStartsAfterASnapshotOfTheState() throws IOException {
         Restoration.Restored restored = restore("n1", "t");
         Path data = folder.resolve("n1");
-        assertThat(names(data)).containsExactly("LOCK", "MEMBER", "raft");
+        assertThat(names(data)).containsExactly("LOCK", "MEMBER", "RESTORED", "raft");
         Identity self = new IdentityFile(data).read().orElseThrow();
         assertThat(self).isEqualTo(restored.identity());
         LogIdentity owner = new LogIdentity(self.cluster(), self.self());
@@ -138,7 +138,7 @@ class RestorationTest {
         Path left = Files.createDirectories(folder.resolve("n1/restoring.tmp/raft"));
         Files.write(left.resolve("0000000000000001.log"), new byte[100]);
         restore("n1", "t");
-        assertThat(names(folder.resolve("n1"))).containsExactly("LOCK", "MEMBER", "raft");
+        assertThat(names(folder.resolve("n1"))).containsExactly("LOCK", "MEMBER", "RESTORED", "raft");
     }
 
     @Test

@@ -44,6 +44,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -130,7 +131,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                 new AccessControl(store, Tokens.of(config.security().tokens(), budget), false),
                 config.limits(),
                 budget,
-                config.timing());
+                config.timing(),
+                Instant.EPOCH);
         port = ClientPort.open(backend, ClientListeners.of(List.of(new HttpUrl(HOST, 0))), TlsSettings.NONE, null);
         appender.start();
         log.addAppender(appender);
