@@ -33,6 +33,13 @@ public final class CoreGroup {
     /** The step in which {@link #pass} moves the clock. */
     public static final long STEP_NANOS = 10 * MILLISECOND;
 
+    /** The clocks of an explored group move in steps of this length. */
+    public static final long EXPLORED_STEP_NANOS = 1_000 * MILLISECOND;
+    /** The first time of an explored group. No other number in the state of a node is nearly as large. */
+    public static final long EXPLORED_START_NANOS = 1_000_000 * EXPLORED_STEP_NANOS;
+    /** Each random timeout of this timing ends in the same step of the clock, whatever the seed is. */
+    public static final Timing EXPLORED_TIMING = Timing.ofMillis(1_000, 2_000, 3_000);
+
     private static final int MAX_ROUNDS = 100_000;
 
     private final GroupListener listener;
@@ -46,6 +53,8 @@ public final class CoreGroup {
     private UnaryOperator<Message> changed = message -> message;
     private long nowNanos = 1_000 * MILLISECOND;
     private long lastRequest;
+    private boolean explored;
+    private boolean checked = true;
 
     /** Creates a group without nodes, each of which will keep this many snapshots. */
     public CoreGroup(GroupListener listener, Supplier<TestStateMachine> machines, int keptSnapshots) {
@@ -85,8 +94,43 @@ public final class CoreGroup {
     /** Starts a node on this disk, in place of an earlier one with the same ID. */
     public CoreNode start(RaftConfig config, LogImage disk) {
         CoreNode node = new CoreNode(this, config, disk, new SnapshotFolder(keptSnapshots), machines.get());
-        nodes.put(node.id().value(), node);
+        put(node);
+        listener.started(node);
         return node;
+    }
+
+    /** Puts a copy of a node of this group in the place of that node. */
+    public void put(CoreNode node) {
+        nodes.put(node.id().value(), node);
+    }
+
+    /**
+     * Makes each node depend only on its own inputs, as the explorer requires: it has its own clock, which moves in
+     * whole steps, and numbers its own requests. Call this before the first node starts.
+     */
+    public void explore() {
+        explored = true;
+        nowNanos = EXPLORED_START_NANOS;
+    }
+
+    public boolean isExplored() {
+        return explored;
+    }
+
+    /** Returns the first step of an explored clock that is not before this time. */
+    public static long roundUp(long nanos) {
+        return nanos + Math.floorMod(-nanos, EXPLORED_STEP_NANOS);
+    }
+
+    /** Turns off the checks of Figure 3, for a listener with its own checks. */
+    public void omitChecks() {
+        checked = false;
+    }
+
+    private void check(CoreNode node) {
+        if (checked) {
+            safety.check(node);
+        }
     }
 
     /** Starts an empty node that waits until a leader adds it. */
@@ -101,6 +145,7 @@ public final class CoreGroup {
 
     void send(Message message) {
         network.add(message);
+        listener.sent(node(message.from().value()), message);
     }
 
     public long now() {
@@ -109,6 +154,15 @@ public final class CoreGroup {
 
     public void moveClock(long nanos) {
         nowNanos += nanos;
+    }
+
+    /** Moves the clocks of all nodes. In an explored group, {@link #now} stays the same. */
+    public void moveClocks(long nanos) {
+        if (explored) {
+            nodes().forEach(node -> node.moveClock(nanos));
+        } else {
+            moveClock(nanos);
+        }
     }
 
     public CoreNode node(long id) {
@@ -157,7 +211,7 @@ public final class CoreGroup {
             throw new IllegalArgumentException("node " + node.id() + " is down");
         }
         node.step(event);
-        safety.check(node);
+        check(node);
     }
 
     public void tick(CoreNode node) {
@@ -195,39 +249,40 @@ public final class CoreGroup {
         messages.forEach(this::deliver);
     }
 
-    private void deliver(Message message) {
+    /** Delivers this message, whether it is in transit or not. */
+    public void deliver(Message message) {
         CoreNode node = nodes.get(message.to().value());
         boolean arrives = node != null && !node.isDown() && !lost.test(message);
         listener.arrived(message, !arrives);
         if (node != null && arrives) {
             delivered.add(message);
             node.receive(changed.apply(message));
-            safety.check(node);
+            check(node);
         }
     }
 
     /** Makes the oldest batches of a node durable. */
     public void sync(CoreNode node, int batches) {
         node.sync(batches);
-        safety.check(node);
+        check(node);
     }
 
     /** Reads entries for a follower from the disk of this leader. */
     public void load(CoreNode node) {
         node.load();
-        safety.check(node);
+        check(node);
     }
 
     /** Reads or writes one piece of a snapshot or of a repair. */
     public void transfer(CoreNode node) {
         node.transfer();
-        safety.check(node);
+        check(node);
     }
 
     /** Does all the work that the disk of this node may do now. */
     public void work(CoreNode node) {
         node.work();
-        safety.check(node);
+        check(node);
     }
 
     /** Takes a snapshot if the node has applied entries since its newest one. */
@@ -270,7 +325,7 @@ public final class CoreGroup {
     public void passStep() {
         nowNanos += STEP_NANOS;
         for (CoreNode node : nodes()) {
-            if (!node.isDown() && node.raft().nextDeadline() - nowNanos <= 0) {
+            if (!node.isDown() && node.raft().nextDeadline() - node.now() <= 0) {
                 tick(node);
             }
         }
@@ -285,7 +340,12 @@ public final class CoreGroup {
 
     /** Moves the clock to the next deadline of this node and runs only its timer. */
     public void timeOut(CoreNode node) {
-        nowNanos = Math.max(nowNanos, node.raft().nextDeadline());
+        long waitNanos = Math.max(0, node.raft().nextDeadline() - node.now());
+        if (explored) {
+            node.moveClock(roundUp(waitNanos));
+        } else {
+            moveClock(waitNanos);
+        }
         tick(node);
     }
 
@@ -302,6 +362,8 @@ public final class CoreGroup {
 
     /** Checks all logs and state machines against each other. */
     public void checkLogs() {
-        safety.checkAll(nodes());
+        if (checked) {
+            safety.checkAll(nodes());
+        }
     }
 }

@@ -43,6 +43,8 @@ public final class CoreNode {
     private long persisted;
     private long latestWriteFrom = 1;
     private long installs;
+    private long clockAheadNanos;
+    private long lastRequest;
     private boolean keepsState;
     private boolean down;
     private boolean diskHeld;
@@ -59,12 +61,28 @@ public final class CoreNode {
 
     private Raft boot(long seed) {
         Recovered recovered = new Recovered(disk.state(), snapshots.newest(), applied.index(), applied.term());
-        return Raft.start(config, recovered, seed, group.now());
+        return isWitness()
+                ? Raft.startWitness(config, recovered, seed, now())
+                : Raft.start(config, recovered, seed, now());
     }
 
-    /** Returns the time in the group of this node. */
+    /** Returns the time on the clock of this node. */
     public long now() {
-        return group.now();
+        return group.now() + clockAheadNanos;
+    }
+
+    /** Moves the clock of this node, and no other. */
+    public void moveClock(long nanos) {
+        clockAheadNanos += nanos;
+    }
+
+    /** Returns the number of a new request at this node. */
+    public long request() {
+        return group.isExplored() ? ++lastRequest : group.request();
+    }
+
+    public boolean isWitness() {
+        return config.membership().infoOf(id()).isWitness();
     }
 
     public NodeId id() {
@@ -159,14 +177,15 @@ public final class CoreNode {
     public void step(Event event) {
         Effects effects = new Effects();
         RaftStatus before = raft.status();
-        raft.step(event, group.now(), effects);
+        group.listener().handles(this, event);
+        raft.step(event, now(), effects);
         carryOut(before, effects);
     }
 
     public void receive(Message message) {
         Effects effects = new Effects();
         RaftStatus before = raft.status();
-        raft.receive(message, group.now(), effects);
+        raft.receive(message, now(), effects);
         carryOut(before, effects);
     }
 
@@ -177,7 +196,11 @@ public final class CoreNode {
             log.apply(write);
         }
         effects.messages().forEach(group::send);
-        unsent.addAll(effects.promises());
+        for (Effects.Promise promise : effects.promises()) {
+            if (!group.isExplored() || !unsent.contains(promise)) {
+                unsent.add(promise);
+            }
+        }
         sendSynced();
         install(effects.install());
         apply(effects.applyTo());
@@ -210,12 +233,13 @@ public final class CoreNode {
         if (snapshot.index() <= applied.index()) {
             throw new AssertionError("node " + id() + " has applied " + applied.index() + " and installs " + snapshot);
         }
-        applied.restore(snapshot, snapshots.open(snapshot));
+        applied.restore(snapshot, isWitness() ? new byte[0] : snapshots.open(snapshot));
         installs++;
+        group.listener().installed(this);
     }
 
     private void apply(long index) {
-        if (index == 0) {
+        if (index == 0 || isWitness()) {
             return;
         }
         // After damage, the core may repeat entries that a state machine with its own disk has already applied.
@@ -225,7 +249,9 @@ public final class CoreNode {
                     + ", durable is " + disk.lastIndex());
         }
         while (applied.index() < index) {
-            applied.apply(log.at(applied.index() + 1));
+            Entry entry = log.at(applied.index() + 1);
+            applied.apply(entry);
+            group.listener().applied(this, entry);
         }
     }
 
@@ -241,6 +267,11 @@ public final class CoreNode {
     /** Returns whether a piece of a snapshot or entries for the repair of another log wait for the disk. */
     public boolean hasTransfers() {
         return !repairReads.isEmpty() || !chunkReads.isEmpty() || !chunkWrites.isEmpty();
+    }
+
+    /** Returns the number of writes and reads that wait for the disk. */
+    public int diskJobs() {
+        return unsynced.size() + loads.size() + repairReads.size() + chunkReads.size() + chunkWrites.size();
     }
 
     /** Returns whether the disk has work that it may do now. */
@@ -272,6 +303,11 @@ public final class CoreNode {
     /** Makes the oldest batches durable with one sync. */
     void sync(int batches) {
         if (makeDurable(batches)) {
+            step(new Event.Persisted(persisted));
+        }
+        if (group.isExplored() && !down) {
+            // The core records the time and the progress of the disk at its next step. With this step, which has no
+            // other effect, states do not differ only in that record.
             step(new Event.Persisted(persisted));
         }
     }
@@ -324,7 +360,8 @@ public final class CoreNode {
     }
 
     private void writeChunk() {
-        step(snapshots.stage(chunkWrites.remove()));
+        SnapshotRequest piece = chunkWrites.remove();
+        step(isWitness() ? snapshots.stageWithoutState(piece) : snapshots.stage(piece));
     }
 
     /** Reads up to this size, but at least one entry if it is there. */
@@ -343,10 +380,11 @@ public final class CoreNode {
     }
 
     /** Returns whether a snapshot would cover more than the newest one, and the log has what it must cover. */
-    boolean needsSnapshot() {
+    public boolean needsSnapshot() {
         SnapshotMeta newest = snapshots.newest();
         // A state machine that is ahead of a damaged log does not know the term of its last entry.
-        return applied.index() <= Math.min(status().commitIndex(), status().persistedIndex())
+        return !isWitness()
+                && applied.index() <= Math.min(status().commitIndex(), status().persistedIndex())
                 && applied.index() > (newest == null ? 0 : newest.index());
     }
 
@@ -399,5 +437,6 @@ public final class CoreNode {
             applied.restore(newest, snapshots.open(newest));
         }
         raft = boot(seed);
+        group.listener().started(this);
     }
 }

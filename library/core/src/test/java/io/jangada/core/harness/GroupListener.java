@@ -4,12 +4,28 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.step.Effects;
+import io.jangada.core.step.Event;
 import io.jangada.core.step.WriteBatch;
 import java.util.List;
 
 /** Is called for each event in a {@link CoreGroup}. */
 public interface GroupListener {
     GroupListener NONE = new GroupListener() {};
+
+    /** A node has started on its disk. */
+    default void started(CoreNode node) {}
+
+    /** A message has left its sender. */
+    default void sent(CoreNode node, Message message) {}
+
+    /** A node is about to handle an event. */
+    default void handles(CoreNode node, Event event) {}
+
+    /** The state machine of a node has applied an entry. */
+    default void applied(CoreNode node, Entry entry) {}
+
+    /** A snapshot of a leader has replaced the state machine of a node. */
+    default void installed(CoreNode node) {}
 
     /** A message has arrived, or has been lost in transit. */
     default void arrived(Message message, boolean lost) {}

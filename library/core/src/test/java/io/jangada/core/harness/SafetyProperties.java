@@ -85,7 +85,7 @@ final class SafetyProperties {
     }
 
     private void checkStateMachine(CoreNode node) {
-        if (!Arrays.equals(node.state(), states.get((int) node.appliedIndex()))) {
+        if (!node.isWitness() && !Arrays.equals(node.state(), states.get((int) node.appliedIndex()))) {
             throw new AssertionError("the state of node " + node.id() + " at " + node.appliedIndex()
                     + " does not follow from the committed entries");
         }

@@ -109,6 +109,15 @@ final class SnapshotFolder {
         return new Event.ChunkStaged(piece, SnapshotOutcome.INSTALLED, content.length);
     }
 
+    /** Stores only the index, term and membership of an offered snapshot, as a witness does. */
+    Event.ChunkStaged stageWithoutState(SnapshotRequest piece) {
+        SnapshotMeta offered = piece.snapshot();
+        if (complete.ceilingKey(offered.index()) == null) {
+            keep(new Snapshot(new SnapshotMeta(offered.index(), offered.term(), offered.membership(), 0, 0), EMPTY));
+        }
+        return new Event.ChunkStaged(piece, SnapshotOutcome.INSTALLED, offered.sizeBytes());
+    }
+
     void deleteAll() {
         complete.clear();
         arriving = null;

@@ -8,8 +8,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A state machine that keeps every command as a line of text. */
-final class CommandList implements TestStateMachine {
+/** A state machine that keeps every command as a line of text. A restore replaces all lines by "backup". */
+public final class CommandList implements TestStateMachine {
     private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
 
     @Override
@@ -19,6 +19,8 @@ final class CommandList implements TestStateMachine {
                 lines.write('\n');
             }
             lines.writeBytes(entry.payload());
+        } else if (RestoreEntries.isDecision(entry)) {
+            restore("backup".getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -34,7 +36,7 @@ final class CommandList implements TestStateMachine {
     }
 
     /** Returns the commands that this node has applied. */
-    static List<String> of(CoreNode node) {
+    public static List<String> of(CoreNode node) {
         return new String(node.state(), StandardCharsets.UTF_8).lines().toList();
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.core.scenario;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
+import io.jangada.core.harness.GroupListener;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
@@ -17,15 +18,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of scenario files; {@code docs/internals/core-scripts.md} describes each of them. */
-final class Commands {
-    private final ScenarioGroup scenario = new ScenarioGroup();
-    private final CoreGroup group = scenario.group();
+public final class Commands {
+    private final ScenarioGroup scenario;
+    private final CoreGroup group;
     private final Map<String, Consumer<Words>> commands = new TreeMap<>();
 
-    Commands() {
+    public Commands() {
+        this(null);
+    }
+
+    /** @param observer replaces the transcript of events and the checks of Figure 3; null to keep them */
+    public Commands(@Nullable GroupListener observer) {
+        scenario = new ScenarioGroup(observer);
+        group = scenario.group();
         cluster();
         time();
         network();
@@ -33,12 +43,12 @@ final class Commands {
         views();
     }
 
-    CoreGroup group() {
+    public CoreGroup group() {
         return group;
     }
 
     /** Runs one command and returns its events. */
-    List<String> run(String line) {
+    public List<String> run(String line) {
         Words words = new Words(line);
         Transcript.Detail detail = Transcript.Detail.ALL;
         if (words.take("quiet")) {
@@ -98,6 +108,7 @@ final class Commands {
         });
         commands.put("sync", words -> group.sync(node(words), (int) words.numberOr(Integer.MAX_VALUE)));
         commands.put("work", words -> group.work(node(words)));
+        commands.put("io", words -> scenario.finishOneJob(node(words)));
         commands.put("recover", words -> {
             CoreNode node = node(words);
             List<NodeId> voters =
@@ -124,12 +135,19 @@ final class Commands {
         commands.put("tick", words -> group.tick(node(words)));
         commands.put("timeout", words -> group.timeOut(node(words)));
         commands.put("pass", words -> scenario.pass(words.nanos()));
-        commands.put("clock", words -> group.moveClock(words.nanos()));
+        commands.put("clock", words -> {
+            if (words.hasNumber()) {
+                node(words).moveClock(words.nanos());
+            } else {
+                group.moveClocks(words.nanos());
+            }
+        });
         commands.put("settle", words -> group.settle());
     }
 
     private void network() {
         commands.put("deliver", words -> group.deliver(pattern(words)));
+        commands.put("receive", words -> receive(words.rest()));
         commands.put("drop", words -> {
             Predicate<Message> which = pattern(words);
             group.network().stream().filter(which).forEach(m -> scenario.transcript()
@@ -175,24 +193,39 @@ final class Commands {
         });
     }
 
+    /** Delivers a copy of the message with exactly this text. */
+    private void receive(String text) {
+        group.network().stream()
+                .filter(message -> Text.message(message).equals(text))
+                .findFirst()
+                .ifPresentOrElse(group::deliver, () -> answer("  no such message is in transit"));
+    }
+
     private void clients() {
         commands.put("propose", words -> {
             CoreNode node = node(words);
             List<Proposal> proposals = new ArrayList<>();
             for (String command : words.all()) {
-                proposals.add(new Proposal(group.request(), command.getBytes(StandardCharsets.UTF_8)));
+                proposals.add(new Proposal(node.request(), command.getBytes(StandardCharsets.UTF_8)));
             }
             group.step(node, new Event.Propose(proposals));
         });
         commands.put("bulk", this::bulk);
-        commands.put("read", words -> group.step(node(words), new Event.Read(List.of(group.request()))));
-        commands.put("lease-read", words -> group.step(node(words), new Event.LeaseRead(List.of(group.request()))));
+        commands.put("read", words -> request(node(words), id -> new Event.Read(List.of(id))));
+        commands.put("lease-read", words -> request(node(words), id -> new Event.LeaseRead(List.of(id))));
         commands.put(
-                "change",
-                words -> group.step(node(words), new Event.ChangeMembership(group.request(), ChangeText.parse(words))));
+                "change", words -> request(node(words), id -> new Event.ChangeMembership(id, ChangeText.parse(words))));
         commands.put("transfer", this::transfer);
         commands.put("abort", words -> group.step(node(words), new Event.AbortTransfer()));
-        commands.put("step-down", words -> group.step(node(words), new Event.StepDown(group.request())));
+        commands.put("restore", words -> {
+            CoreNode node = node(words);
+            group.step(node, RestoreEntries.event(node, words.next()));
+        });
+        commands.put("step-down", words -> request(node(words), Event.StepDown::new));
+    }
+
+    private void request(CoreNode node, LongFunction<Event> event) {
+        group.step(node, event.apply(node.request()));
     }
 
     /** {@code bulk 1 20 30}: proposes 20 commands of 30 bytes, one at a time. */
@@ -204,7 +237,7 @@ final class Commands {
             String text = String.format(Locale.ROOT, "%0" + size + "d", i);
             group.step(
                     node,
-                    new Event.Propose(List.of(new Proposal(group.request(), text.getBytes(StandardCharsets.UTF_8)))));
+                    new Event.Propose(List.of(new Proposal(node.request(), text.getBytes(StandardCharsets.UTF_8)))));
         }
     }
 
@@ -213,7 +246,7 @@ final class Commands {
         CoreNode node = node(words);
         NodeId target = words.take("to") ? words.node() : NodeId.NONE;
         long timeout = words.take("within") ? words.nanos() : 1_000_000_000L;
-        group.step(node, new Event.Transfer(group.request(), target, timeout));
+        group.step(node, new Event.Transfer(node.request(), target, timeout));
     }
 
     private void views() {
@@ -233,7 +266,8 @@ final class Commands {
                         "  " + Text.membership(node(words).raft().status().membership())));
         commands.put("state", words -> answer("  " + String.join(" ", CommandList.of(node(words)))));
         commands.put("progress", words -> {
-            for (PeerProgress peer : node(words).raft().progress(group.now())) {
+            CoreNode asked = node(words);
+            for (PeerProgress peer : asked.raft().progress(asked.now())) {
                 answer("  " + peer.node() + " " + peer.state().name().toLowerCase(Locale.ROOT) + " match "
                         + peer.matchIndex() + " next " + peer.nextIndex() + " last heard "
                         + peer.unheardForNanos() / 1_000_000 + " ms ago");

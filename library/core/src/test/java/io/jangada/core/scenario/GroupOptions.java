@@ -5,6 +5,7 @@ import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
+import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.LogImage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
@@ -38,7 +39,9 @@ final class GroupOptions {
             "reads",
             "trailing",
             "chunk",
-            "rate");
+            "rate",
+            "witness",
+            "explored");
 
     private final int size;
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -66,6 +69,11 @@ final class GroupOptions {
         return value == null ? List.of() : Words.numbers(value);
     }
 
+    /** Returns whether the group runs as in the explorer; see {@link CoreGroup#explore}. */
+    boolean isExplored() {
+        return values.containsKey("explored");
+    }
+
     List<NodeId> nodes() {
         return membership().members();
     }
@@ -78,7 +86,9 @@ final class GroupOptions {
         List<NodeId> learners = list("learners").stream().map(NodeId::of).toList();
         TreeMap<NodeId, MemberInfo> info = new TreeMap<>();
         for (NodeId voter : voters) {
-            int priority = (int) value("priority" + voter.value(), 0);
+            int priority = value("witness", 0) == voter.value()
+                    ? MemberInfo.WITNESS
+                    : (int) value("priority" + voter.value(), 0);
             if (priority != 0) {
                 info.put(voter, new MemberInfo("", priority, 0));
             }
@@ -108,7 +118,8 @@ final class GroupOptions {
                 // Deprecated and without effect, which every scenario proves as well.
                 true);
         Membership membership = joins ? Membership.NONE : membership();
-        return new RaftConfig(self, membership, Timing.ofMillis(50, 500, 1_000), limits, snapshots, options);
+        Timing timing = isExplored() ? CoreGroup.EXPLORED_TIMING : CoreGroup.TIMING;
+        return new RaftConfig(self, membership, timing, limits, snapshots, options);
     }
 
     LogImage disk(NodeId self) {

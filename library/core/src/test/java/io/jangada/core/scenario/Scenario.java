@@ -3,11 +3,11 @@ package io.jangada.core.scenario;
 import java.util.List;
 
 /** Runs the commands of scenario files inside a Java test. */
-final class Scenario {
+public final class Scenario {
     private final Commands commands = new Commands();
 
     /** Runs these commands and returns the events of the last one. */
-    String run(String... lines) {
+    public String run(String... lines) {
         List<String> last = List.of();
         for (String line : lines) {
             try {
@@ -20,7 +20,7 @@ final class Scenario {
     }
 
     /** Starts a group with these options that follows node 1. */
-    static Scenario led(String group) {
+    public static Scenario led(String group) {
         Scenario scenario = new Scenario();
         scenario.run("group " + group, "elect 1", "pass 200ms");
         return scenario;

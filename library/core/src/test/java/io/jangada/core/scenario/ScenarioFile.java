@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A scenario file: comments ({@code #}), commands ({@code >}), and the events of each command below it. */
-final class ScenarioFile {
+public final class ScenarioFile {
     private final String name;
     private final List<String> lines;
 
-    ScenarioFile(String name, String text) {
+    public ScenarioFile(String name, String text) {
         this.name = name;
         this.lines = text.lines().toList();
         if (lines.isEmpty() || !lines.get(0).startsWith("# ")) {
@@ -17,7 +17,7 @@ final class ScenarioFile {
     }
 
     /** Runs the commands and returns the file with their current events. */
-    String run() {
+    public String run() {
         Commands commands = new Commands();
         List<String> out = new ArrayList<>();
         boolean gap = false;

@@ -3,6 +3,7 @@ package io.jangada.core.scenario;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
+import io.jangada.core.harness.GroupListener;
 import io.jangada.core.harness.LogImage;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
@@ -20,18 +21,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The group of a scenario, with named network failures, delayed messages and a transcript. */
 final class ScenarioGroup {
     private final Transcript transcript = new Transcript();
     private final EventLines events = new EventLines(transcript);
-    private final CoreGroup group = new CoreGroup(events, CommandList::new, Integer.MAX_VALUE);
+    private final CoreGroup group;
     private final Map<Long, Integer> wiped = new HashMap<>();
     private final List<Message> delayed = new ArrayList<>();
     private final Map<String, Predicate<Message>> cuts = new TreeMap<>();
     private GroupOptions options = new GroupOptions(new Words("1"));
 
-    ScenarioGroup() {
+    /** @param observer replaces the transcript of events and the checks of Figure 3; null to keep them */
+    ScenarioGroup(@Nullable GroupListener observer) {
+        group = new CoreGroup(observer == null ? events : observer, CommandList::new, Integer.MAX_VALUE);
+        if (observer != null) {
+            group.omitChecks();
+        }
         group.lose(message -> cuts.values().stream().anyMatch(cut -> cut.test(message)));
     }
 
@@ -57,6 +64,9 @@ final class ScenarioGroup {
 
     void start(GroupOptions wanted) {
         options = wanted;
+        if (wanted.isExplored()) {
+            group.explore();
+        }
         for (NodeId id : wanted.nodes()) {
             start(id, false);
         }
@@ -87,6 +97,12 @@ final class ScenarioGroup {
     }
 
     void takeSnapshot(CoreNode node) {
+        long index = node.appliedIndex();
+        boolean inRestore =
+                node.log().has(index) && RestoreEntries.isPiece(node.log().at(index));
+        if (inRestore || (group.isExplored() && !node.needsSnapshot())) {
+            throw new ImpossibleCommand("node " + node.id() + " can take no snapshot at entry " + index);
+        }
         SnapshotMeta snapshot = node.writeSnapshot();
         events.change(
                 node,
@@ -95,9 +111,20 @@ final class ScenarioGroup {
         group.step(node, new Event.SnapshotTaken(snapshot));
     }
 
+    /** Completes the oldest job of a disk other than a write of the log. */
+    void finishOneJob(CoreNode node) {
+        if (node.waitingLoads() > 0) {
+            group.load(node);
+        } else if (node.hasTransfers()) {
+            group.transfer(node);
+        } else {
+            throw new ImpossibleCommand("no read and no piece of a snapshot waits for the disk of node " + node.id());
+        }
+    }
+
     void crashInWrite(CoreNode node) {
         if (!node.crashInWrite()) {
-            throw new IllegalArgumentException("node " + node.id() + " is not writing any entries");
+            throw new ImpossibleCommand("node " + node.id() + " is not writing any entries");
         }
         events.disk(node);
     }
@@ -111,6 +138,11 @@ final class ScenarioGroup {
     /** Damages entries of a stopped node. */
     void damage(CoreNode node, List<Long> indexes) {
         requireDown(node);
+        for (long index : indexes) {
+            if (node.disk().find(index) == null) {
+                throw new ImpossibleCommand("the disk of node " + node.id() + " has no entry " + index);
+            }
+        }
         node.disk().lose(new TreeSet<>(indexes));
         events.disk(node);
     }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The text of entries, memberships and node states in a transcript. */
-final class Text {
+public final class Text {
     private static final int MAX_ENTRIES = 6;
 
     private Text() {}
@@ -39,7 +39,7 @@ final class Text {
                 + switch (entry.type()) {
                     case NO_OP -> "no-op";
                     case COMMAND -> command(entry.payload());
-                    case RESTORE -> "restore";
+                    case RESTORE -> RestoreEntries.isPiece(entry) ? "piece" : "decision";
                     case MEMBERSHIP -> "{" + membership(MembershipCodec.decode(entry.payload())) + "}";
                 };
     }
@@ -58,7 +58,7 @@ final class Text {
         return String.join(", ", entries.stream().map(Text::entry).toList());
     }
 
-    static String message(Message message) {
+    public static String message(Message message) {
         return message.from() + "->" + message.to() + " " + MessageText.of(message, new Contents());
     }
 

@@ -12,7 +12,7 @@ final class Words {
 
     Words(String line) {
         List<String> found = new ArrayList<>();
-        for (String word : line.trim().split("\\s+", -1)) {
+        for (String word : line.trim().split(" ", -1)) {
             if (!word.isEmpty()) {
                 found.add(word);
             }
@@ -43,6 +43,11 @@ final class Words {
 
     long number() {
         return Long.parseLong(next());
+    }
+
+    /** Returns whether the next word is a number without a unit. */
+    boolean hasNumber() {
+        return !isEmpty() && words.element().chars().allMatch(Character::isDigit);
     }
 
     long numberOr(long otherwise) {

@@ -1,7 +1,8 @@
-package io.jangada.core.scenario;
+package io.jangada.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.scenario.Scenario;
 import org.junit.jupiter.api.Test;
 
 /** Tests for the known mistakes in {@code docs/internals/traps.md} that concern memberships, transfers and leases. */

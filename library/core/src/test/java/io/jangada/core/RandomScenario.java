@@ -1,9 +1,10 @@
-package io.jangada.core.scenario;
+package io.jangada.core;
 
-import io.jangada.core.RaftStatus;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.scenario.CommandList;
+import io.jangada.core.scenario.Commands;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

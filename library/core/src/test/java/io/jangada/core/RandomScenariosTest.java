@@ -1,4 +1,4 @@
-package io.jangada.core.scenario;
+package io.jangada.core;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,8 @@
-package io.jangada.core.scenario;
+package io.jangada.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.scenario.ScenarioFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

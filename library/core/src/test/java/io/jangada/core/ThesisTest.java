@@ -1,7 +1,8 @@
-package io.jangada.core.scenario;
+package io.jangada.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.scenario.Scenario;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
