@@ -14,6 +14,7 @@ import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteResponse;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.snapshot.LogCompaction;
@@ -101,6 +102,7 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
 
     @Override
     public void onPreVoteRequest(PreVoteRequest message) {
+        context.askedForVote(new LogPosition(message.lastLogIndex(), message.lastLogTerm()));
         boolean bound =
                 leaderIsLive() || context.disk.hangs(context.now()) || context.followerLease.isActive(context.now());
         boolean granted = VoteRules.preVote(context.hardState(), context.log, context.damage, message, bound);

@@ -12,6 +12,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.Invariants;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
@@ -27,6 +28,7 @@ import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a node that outlives its roles: configuration, term and vote, log and membership. During a step, also
@@ -48,6 +50,8 @@ final class Context {
     final FollowerLease followerLease;
     private HardState hardState;
     private boolean stopped;
+    /** The end of the log with which this node has rejected a candidate of another history; null if it has not. */
+    private @Nullable LogPosition rejectedWith;
 
     /** The time and the effects of the current step. */
     private long nowNanos;
@@ -309,7 +313,7 @@ final class Context {
      * Returns whether this node may start an election now. Its priority does not matter: it may have the longest log.
      */
     boolean mayStartElection() {
-        return (isVoterIn(membership()) || isNeededAsCandidate()) && !disk.hangs(now());
+        return (isVoterIn(membership()) || isNeededAsCandidate() || blocksCandidate()) && !disk.hangs(now());
     }
 
     private boolean isVoterIn(Membership membership) {
@@ -323,6 +327,23 @@ final class Context {
      */
     private boolean isNeededAsCandidate() {
         return memberships.latest().index() > log.commitIndex() && isVoterIn(memberships.previous());
+    }
+
+    /** Records that a pre-candidate whose log ends at this position counts this node as a voter. */
+    void askedForVote(LogPosition candidate) {
+        boolean diverges = log.last().isAfter(candidate) && !log.matches(candidate.index(), candidate.term());
+        if (diverges && !membership().isVoter(self()) && !membership().isNone()) {
+            rejectedWith = log.last();
+        }
+    }
+
+    /**
+     * Returns whether this node is a voter only in an entry of a deposed leader. A candidate with that entry needs the
+     * vote of this node, which has a later log and must reject it. If no voter has that later log, no other node can
+     * win, so this one must start an election, without a vote of its own.
+     */
+    private boolean blocksCandidate() {
+        return rejectedWith != null && rejectedWith.equals(log.last()) && log.lastIndex() > log.commitIndex();
     }
 
     /**

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each committed membership may follow the previous one.
  *   <li>A leader has at most one uncommitted membership.
  *   <li>A node uses the membership that is committed at that index.
- *   <li>A new leader is a voter of its own membership and has the votes of a majority of it.
+ *   <li>A new leader is a voter, unless the voters may need its log, and has the votes of a majority of its membership.
  *   <li>Candidates request votes from members only.
  *   <li>The identity of the group never changes.
  *   <li>A node reports its removal only after a committed membership has removed it.
@@ -173,7 +173,7 @@ public final class MembershipSafety {
     /** Checks a new leader. {@code votes} are the other nodes that have voted for it. */
     public void elected(RaftStatus leader, Set<NodeId> votes) {
         Membership membership = leader.currentMembership();
-        if (!membership.isVoter(leader.self()) && !isStillNeeded(leader)) {
+        if (!membership.isVoter(leader.self()) && !isStillNeeded(leader) && !isVoterElsewhere(leader)) {
             throw new SafetyViolation(
                     PROMISE,
                     "node " + leader.self() + " leads term " + leader.term() + " but is not a voter of " + membership);
@@ -196,6 +196,18 @@ public final class MembershipSafety {
         long index = leader.membership().index();
         return index > leader.commitIndex()
                 && committedAt(index - 1).membership().isVoter(leader.self());
+    }
+
+    /**
+     * Returns whether an uncommitted entry of another log makes this node a voter. The candidates with that entry need
+     * its vote, so they cannot win while it has a later log.
+     */
+    private boolean isVoterElsewhere(RaftStatus leader) {
+        return contents.entrySet().stream()
+                .anyMatch(written -> written.getKey().term() < leader.term()
+                        && written.getValue().isVoter(leader.self())
+                        && !written.getValue()
+                                .equals(committed.get(written.getKey().index())));
     }
 
     /**
