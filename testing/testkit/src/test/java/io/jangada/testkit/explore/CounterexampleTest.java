@@ -1,0 +1,44 @@
+package io.jangada.testkit.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.core.scenario.ScenarioFile;
+import io.jangada.testkit.lab.defects.DefectiveCopy;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Searches cores with planted bugs, and runs the printed scenarios as {@code ScenarioFilesTest} does. */
+@Tag("slow")
+class CounterexampleTest {
+
+    @Test
+    void aSafetyViolationIsPrintedAsAScenarioFile() {
+        String scenario =
+                find("/sim-bugs/OLD_TERM_COMMITTED_BY_COUNTING.edits", "election-old-term", "CommittedByOwnTerm");
+
+        assertThat(scenario).endsWith("1 commits and applies 2\n");
+        assertThat(run(scenario)).doesNotContain("commits and applies 2");
+    }
+
+    @Test
+    void aMajorityWithoutProgressIsPrintedAsAScenarioFile() {
+        String scenario = find("/explore/LEARNER_NEVER_STANDS.edits", "joint-takeover", Finding.PROGRESS);
+
+        assertThat(scenario).contains("the nodes [1, 3, 4] commit nothing").doesNotContain("4 is leader");
+        assertThat(run(scenario)).contains("4 is leader");
+    }
+
+    /** Returns the scenario, which must be a valid file for the core with the bug. */
+    private static String find(String edits, String world, String property) {
+        DefectiveCopy copy = DefectiveCopy.of("explore-" + world, edits);
+        String[] result = copy.call(Worlds.class, "search", world + " small").split("\n", 2);
+
+        assertThat(result[0]).startsWith(property + "\t" + world + "\t");
+        assertThat(copy.call(CounterexampleTest.class, "run", result[1])).isEqualTo(result[1]);
+        return result[1];
+    }
+
+    static String run(String scenario) {
+        return new ScenarioFile("the scenario", scenario).run();
+    }
+}
