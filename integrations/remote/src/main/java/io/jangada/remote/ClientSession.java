@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Submits the commands of a client to a {@link Session}, which repeats them. It opens a session for the first command,
  * and another one after an expiry. Runs on the thread of the client.
  */
-final class ClientSession implements Proposer<FrameBody> {
+final class ClientSession implements Proposer<FrameBody>, SessionClock {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final FrameBody.Failure NO_REPLY = new FrameBody.Failure(
             FailureKind.UNAVAILABLE, "Check that a majority of the members runs, or raise the timeout");
@@ -80,8 +80,7 @@ final class ClientSession implements Proposer<FrameBody> {
             return;
         }
         opening = true;
-        Session.open(this, client.options(), SessionClock.on(client.loop()))
-                .whenComplete((opened, failure) -> opened(opened));
+        Session.open(this, client.options(), this).whenComplete((opened, failure) -> opened(opened));
     }
 
     private void opened(@Nullable Session<FrameBody> opened) {
@@ -124,6 +123,26 @@ final class ClientSession implements Proposer<FrameBody> {
             }
         });
         return answer;
+    }
+
+    @Override
+    public long epochMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    /** Drops the timers of a closed session, because the thread continues for the other groups of a host. */
+    @Override
+    public void after(long delayNanos, Runnable task) {
+        client.after(delayNanos, () -> {
+            if (!closed) {
+                task.run();
+            }
+        });
     }
 
     /** Stops all retries, and tries once to delete the session from the group. If that fails, the session expires. */

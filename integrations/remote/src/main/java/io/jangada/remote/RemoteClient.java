@@ -137,7 +137,7 @@ public final class RemoteClient<R> implements AutoCloseable {
             byte[] bytes, Duration timeout, Consumer<Call> start, ResultCodec<T> decoder) {
         RemoteArguments.time("timeout", timeout);
         if (bytes.length > context.maxMessageBytes()) {
-            return CompletableFuture.failedFuture(new CommandTooLargeException(
+            return rejected(new CommandTooLargeException(
                     RemoteArguments.tooLarge("request", bytes.length, "client", context.maxMessageBytes())));
         }
         Call call = new Call(bytes.clone(), timeout);
@@ -150,20 +150,31 @@ public final class RemoteClient<R> implements AutoCloseable {
                     .add(
                             failure == null
                                     ? () -> decode(result, decoder, future)
-                                    : () -> future.completeExceptionally(failure));
+                                    : () -> future.completeExceptionally(withGroup(failure)));
         });
         synchronized (calls) {
             if (sessionEnd != null) {
-                return CompletableFuture.failedFuture(closedException());
+                return rejected(closedException());
             }
             if (calls.size() >= context.options().maxInFlight()) {
-                return CompletableFuture.failedFuture(new OverloadedException("The client has " + calls.size()
+                return rejected(new OverloadedException("The client has " + calls.size()
                         + " requests in progress. Wait until one completes, or raise SessionOptions.maxInFlight"));
             }
             calls.add(call);
             context.loop().execute(() -> start.accept(call));
         }
         return future;
+    }
+
+    private <T> CompletableFuture<T> rejected(RaftException why) {
+        return CompletableFuture.failedFuture(withGroup(why));
+    }
+
+    private Throwable withGroup(Throwable failure) {
+        if (context.forHosts() && failure instanceof RaftException known) {
+            known.initGroup(router.group);
+        }
+        return failure;
     }
 
     private static <T> void decode(byte[] result, ResultCodec<T> decoder, CompletableFuture<T> future) {

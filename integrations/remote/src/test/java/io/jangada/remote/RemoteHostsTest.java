@@ -21,8 +21,13 @@ import io.jangada.core.model.NodeId;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.ResultCodec;
+import io.jangada.session.SessionCommand;
+import io.jangada.session.SessionLimits;
 import io.jangada.session.SessionReply;
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -192,13 +197,34 @@ class RemoteHostsTest {
         assertThat(hosts.group(SEVEN)).isSameAs(closed);
         closed.propose(bytes("a")).join();
         closed.close();
-        assertThat(failure(closed.propose(bytes("b")))).isInstanceOf(NodeClosedException.class);
+        assertThat(failure(closed.propose(bytes("b"))))
+                .isInstanceOfSatisfying(NodeClosedException.class, why -> assertThat(why.group())
+                        .contains(SEVEN));
         assertThat(read(hosts.group(EIGHT), "")).isEqualTo("eight");
         assertThat(hosts.group(SEVEN).propose(bytes("c")).join()).isEqualTo("2");
         hosts.close();
         assertThatThrownBy(() -> hosts.group(SEVEN)).hasMessageContaining("closed");
         host.close();
         assertThat(replica.listeners).isEmpty();
+    }
+
+    @Test
+    void theSessionOfAClosedGroupStopsItsTimers() throws Exception {
+        group.cluster.propose(SessionCommand.setLimits(SessionLimits.DEFAULT.withTimeToLive(Duration.ofSeconds(3)), 0));
+        RemoteServer host = host();
+        serve(host, SEVEN, "");
+        // The last timer of an attempt refers to the session until it is due.
+        RemoteHosts<String> hosts = group.own(clientOf(host.address())
+                .options(PATIENT.withAttemptTimeout(Duration.ofSeconds(1)))
+                .connectToHosts());
+        hosts.group(SEVEN).propose(bytes("a")).join();
+        ReferenceQueue<Router> collected = new ReferenceQueue<>();
+        Reference<Router> router = new WeakReference<>(hosts.group(SEVEN).router, collected);
+        hosts.group(SEVEN).close();
+        for (int i = 0; i < 120 && collected.remove(500) == null; i++) {
+            System.gc();
+        }
+        assertThat(router.get()).isNull();
     }
 
     @Test
@@ -241,6 +267,7 @@ class RemoteHostsTest {
                 .hasMessageContainingAll("\"other\"", "\"default\"");
         RemoteHosts<String> hosts = group.own(clientOf(host.address()).connectToHosts());
         assertThat(failure(hosts.group(EIGHT).read(ReadLevel.LOCAL, bytes(""), Duration.ofSeconds(1))))
+                .hasMessageStartingWith("group 8: ")
                 .hasMessageContaining("No connected host runs group 8");
     }
 }
