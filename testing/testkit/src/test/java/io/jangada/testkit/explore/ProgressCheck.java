@@ -117,7 +117,7 @@ final class ProgressCheck {
                     membership.index(),
                     majoritiesOf(membership.membership()),
                     node.log().last(),
-                    node.status().damage().promised().certain());
+                    node.log().promised().certain());
             summaries.add(distinctSummaries.computeIfAbsent(summary, same -> same));
         }
         return summaries.get(state);
@@ -187,7 +187,7 @@ final class ProgressCheck {
         return new Failure(new Finding(Finding.PROGRESS, description), lines);
     }
 
-    /** Returns whether this node leads and commits a new command. */
+    /** Returns whether this node leads, commits a new command, and has left a joint membership. */
     private boolean commits(CoreNode node, List<String> lines) {
         if (!node.status().leads()) {
             return false;
@@ -200,7 +200,10 @@ final class ProgressCheck {
         boolean appended = node.status().lastIndex() > before.lastIndex();
         run("settle", lines);
         RaftStatus after = node.status();
-        return appended && after.term() == before.term() && after.commitIndex() > before.lastIndex();
+        return appended
+                && after.term() == before.term()
+                && after.commitIndex() > before.lastIndex()
+                && !after.currentMembership().isJoint();
     }
 
     private void run(String command, List<String> lines) {

@@ -69,6 +69,7 @@ public final class Worlds {
 
     private static List<World> election(int more) {
         return List.of(
+                new World("election-timeouts", "3").terms(1 + more).allow(2 + more, "timeout *"),
                 // Two candidates, and a voter whose vote may not reach its disk.
                 new World("election-votes", "3")
                         .slowDisks(3)
@@ -96,6 +97,14 @@ public final class Worlds {
                         .terms(3 + more)
                         .allow(1 + more, "timeout 1")
                         .allow(more, restart(3) + "; timeout 3"),
+                // The deposed node 1 has the longest log, but lacks a committed entry.
+                new World("election-stale-log", "3 append=64")
+                        .after("elect 1", "cut 1", "propose 1 a b", "settle", "clock 2s", "elect 3", "heal")
+                        .after("timeout 1", "drop", "clock 2 2s")
+                        .terms(3)
+                        .allow(1 + more, "timeout 1")
+                        .allow(1, "timeout 3"),
+                new World("election-four-voters", "4").allow(1, "timeout 1").allow(more, restart(2)),
                 // The appends of two leaders reach a follower whose writes complete late.
                 new World("election-overwrite", "3")
                         .after("elect 1", "propose 1 a b", "work 1", "delay 1->2", "drop", "clock 2s")
@@ -140,7 +149,7 @@ public final class Worlds {
                         .after("elect 1", "cut 3", "bulk 1 2 40", "settle", "snapshot 1", "timeout 1", "settle", "heal")
                         .slowDisks(3)
                         .rounds(3)
-                        .allow(1 + more, "timeout 1")
+                        .allow(1, "timeout 1")
                         .allow(1, restart(3))
                         .allow(more, "propose 1 a"),
                 new World("snapshots-compact", "3")
@@ -181,6 +190,13 @@ public final class Worlds {
                         .allow(2, TIME_PASSES)
                         .allow(1, "lease-read 1")
                         .allow(more, restart(2)),
+                // Node 3 has never heard the leader, so it can stand during the lease.
+                new World("reads-restart", "3 lease")
+                        .after("clock 3s", "cut 3", "elect 1", "heal")
+                        .terms(2)
+                        .allow(1, "lease-read 1")
+                        .allow(1, restart(2))
+                        .allow(1 + more, TIME_PASSES),
                 // The leader removes itself, so that the other node is the only voter.
                 new World("reads-only-voter", "2 lease")
                         .after("clock 3s", "elect 1", "change 1 remove 1", "work 1")
@@ -188,7 +204,7 @@ public final class Worlds {
                         .rounds(2)
                         .allow(1, "lease-read 1")
                         .allow(1, restart(2))
-                        .allow(1 + 2 * more, TIME_PASSES));
+                        .allow(1 + more, TIME_PASSES));
     }
 
     private static List<World> transfer(int more) {
@@ -232,8 +248,7 @@ public final class Worlds {
                 new World("witness-takeover", "3 witness=3")
                         .after("elect 1", "cut 2", "propose 1 a", "settle", "snapshot 1", "heal", "clock 2s")
                         .terms(3)
-                        .allow(1 + more, "timeout 3")
-                        .allow(1, RESTART));
+                        .allow(1 + more, "timeout 3", RESTART));
     }
 
     private static List<World> repair(int more) {
@@ -252,6 +267,13 @@ public final class Worlds {
                         .terms(2)
                         .allow(1 + more, "timeout 2", "timeout 3")
                         .allow(1, restart(2)),
+                // The power fails while several nodes write an entry.
+                new World("repair-torn-writes", "3")
+                        .after("elect 1", "propose 1 a", "deliver")
+                        .slowDisks(1, 2, 3)
+                        .terms(2)
+                        .allow(3, "crash * torn; restart *; tick *")
+                        .allow(more, "timeout 2"),
                 new World("repair-all-logs", "3")
                         .after("elect 1", "propose 1 a b", "settle", "crash 1", "crash 2", "crash 3")
                         .after("damage 1 1", "damage 2 2", "damage 3 3", "restart 1", "restart 2", "restart 3")
