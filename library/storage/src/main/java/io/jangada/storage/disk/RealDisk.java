@@ -1,15 +1,16 @@
 package io.jangada.storage.disk;
 
-import io.jangada.api.internal.FolderSync;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
  * have mode 700 and new files mode 600, if the file system has POSIX permissions.
  */
 public final class RealDisk implements Disk {
+    static final boolean WINDOWS =
+            System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
+
     private final Path folder;
 
     /** The folder of the log's segments; {@link #folder} unless {@link SegmentFolder} has moved them. */
@@ -186,9 +190,14 @@ public final class RealDisk implements Disk {
         }
     }
 
-    static void syncFolder(Path folder) throws IOException {
-        try {
-            FolderSync.sync(folder);
+    /** Makes the names in an existing folder durable. */
+    public static void syncFolder(Path folder) throws IOException {
+        if (WINDOWS) {
+            return; // Windows cannot open a folder, and its file system keeps the order of name changes.
+        }
+        // An interrupt would fail the sync of a FileChannel.
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(folder, StandardOpenOption.READ)) {
+            channel.force(true);
         } catch (IOException e) {
             throw failure("sync folder", folder, e);
         }

@@ -1,6 +1,5 @@
 package io.jangada.storage.disk;
 
-import io.jangada.api.internal.FolderSync;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UninterruptibleChannel implements Closeable {
     /** Null on Windows, where the operating system transfers the data and an executor only reports the end. */
-    private static final @Nullable ExecutorService TRANSFERS = FolderSync.WINDOWS ? null : new CallingThread();
+    private static final @Nullable ExecutorService TRANSFERS = RealDisk.WINDOWS ? null : new CallingThread();
 
     private final AsynchronousFileChannel channel;
 

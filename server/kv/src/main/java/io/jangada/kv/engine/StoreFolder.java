@@ -1,8 +1,8 @@
 package io.jangada.kv.engine;
 
 import io.jangada.api.StateFile;
-import io.jangada.api.internal.FolderSync;
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -110,7 +110,7 @@ record StoreFolder(Path folder) {
     /** Gives the finished database this number, durably. The next start uses it. */
     void adopt(long number) throws IOException {
         Files.move(database(UNFINISHED), database(number), StandardCopyOption.ATOMIC_MOVE);
-        FolderSync.sync(folder);
+        RealDisk.syncFolder(folder);
     }
 
     /** Records for the next start that this database is damaged. */
@@ -119,7 +119,7 @@ record StoreFolder(Path folder) {
         PrivateFiles.write(
                 mark, (database(number).getFileName() + "\n" + reason + "\n").getBytes(StandardCharsets.UTF_8));
         syncFile(mark);
-        FolderSync.sync(folder);
+        RealDisk.syncFolder(folder);
     }
 
     /** Returns why this database is damaged, as far as that is known without opening it; null if no damage is known. */
@@ -157,7 +157,7 @@ record StoreFolder(Path folder) {
             aside = folder.resolve(DAMAGED + "-" + database.getFileName() + "-" + copy);
         }
         Files.move(database, aside, StandardCopyOption.ATOMIC_MOVE);
-        FolderSync.sync(folder);
+        RealDisk.syncFolder(folder);
         return aside;
     }
 
@@ -204,7 +204,7 @@ record StoreFolder(Path folder) {
             }
             syncFile(copy);
         }
-        FolderSync.sync(target);
+        RealDisk.syncFolder(target);
     }
 
     /** Returns whether RocksDB never modifies the file with this name: a table or a file of values. */

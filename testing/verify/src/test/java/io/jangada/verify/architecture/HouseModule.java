@@ -48,7 +48,8 @@ enum HouseModule {
         return switch (this) {
             case CORE, ETCD -> EnumSet.noneOf(HouseModule.class);
             case API -> EnumSet.of(CORE);
-            case NODE, STORAGE, TRANSPORT, SESSION, MICROMETER, KV -> EnumSet.of(CORE, API);
+            case NODE, STORAGE, TRANSPORT, SESSION, MICROMETER -> EnumSet.of(CORE, API);
+            case KV -> EnumSet.of(CORE, API, STORAGE);
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case SPRING -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER);

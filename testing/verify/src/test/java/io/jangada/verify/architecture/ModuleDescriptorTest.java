@@ -58,7 +58,7 @@ final class ModuleDescriptorTest {
                             "io.jangada.storage",
                             "io.jangada.transport",
                             "io.jangada.session")),
-            requires("io.jangada.kv", "api"),
+            requires("io.jangada.kv", "api", "storage"),
             requires("io.jangada.etcd"),
             Map.entry(
                     "io.jangada.server",
