@@ -24,6 +24,8 @@ public final class LoopMeter {
     private final Transport transport;
     private final Meters meters;
     private final CommandStages stages;
+    private Class<?> lastType = Message.class;
+    private String lastTypeName = "";
     private long nextNanos;
     /** True if a turn has ended since the last measurement. */
     private boolean outdated;
@@ -49,8 +51,12 @@ public final class LoopMeter {
 
     void messageHandled(Message message, long startNanos) {
         if (meters.isOn()) {
-            long nanos = meters.nanoTime() - startNanos;
-            meters.each(listener -> listener.messageHandled(message.getClass().getSimpleName(), nanos));
+            // Most messages have the type of the previous one.
+            if (message.getClass() != lastType) {
+                lastType = message.getClass();
+                lastTypeName = lastType.getSimpleName();
+            }
+            meters.messageHandled(lastTypeName, meters.nanoTime() - startNanos);
         }
     }
 
@@ -59,7 +65,7 @@ public final class LoopMeter {
         if (!meters.isOn()) {
             return;
         }
-        meters.each(listener -> listener.loopWorked(endNanos - startNanos));
+        meters.loopWorked(endNanos - startNanos);
         outdated = endNanos - nextNanos < 0;
         if (!outdated) {
             nextNanos = endNanos + INTERVAL_NANOS;

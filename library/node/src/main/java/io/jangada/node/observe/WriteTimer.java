@@ -62,15 +62,13 @@ public final class WriteTimer {
         if (!measures) {
             return;
         }
-        int written = entries;
-        long size = bytes;
         long writeNanos = syncStartNanos - startNanos;
         long syncNanos = meters.nanoTime() - syncStartNanos;
-        meters.each(listener -> listener.entriesWritten(written, size, writeNanos, syncNanos));
+        meters.entriesWritten(entries, bytes, writeNanos, syncNanos);
         LogWriteEvent ended = event;
         if (ended != null) {
-            ended.entries = written;
-            ended.bytes = size;
+            ended.entries = entries;
+            ended.bytes = bytes;
             ended.syncTime = syncNanos;
             ended.commit();
         }
