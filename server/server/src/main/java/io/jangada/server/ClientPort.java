@@ -76,7 +76,7 @@ public final class ClientPort implements AutoCloseable {
      * @param consoles creates the console; returns null if there is none
      * @throws StartException if that is not possible
      */
-    static ClientPort open(
+    public static ClientPort open(
             Backend backend,
             ClientListeners urls,
             TlsSettings tlsSettings,
@@ -88,7 +88,7 @@ public final class ClientPort implements AutoCloseable {
         GrpcServices services = new GrpcServices(new ApiServices(backend, streams, usage), ApiServices.limits(backend));
         ClientTls tls = tlsFor(urls, tlsSettings);
         ServerActivity activity =
-                ServerActivity.begin(backend, services.limits().counts(), usage, expiries(tls, peerTls));
+                ServerActivity.begin(backend, services.limits().counts(), expiries(tls, peerTls));
         WebConsole console = consoles.apply(activity);
         ClientRoutes routes = new ClientRoutes(backend, services, activity, console, urls.jsonApi());
         ClientPort port = listen(urls, tls, routes, backend.budget(), new Calls(services, streams, activity, console));

@@ -23,6 +23,7 @@ public final class KeyUsage {
 
     private final Backend backend;
     private final Deque<Sample> samples = new ArrayDeque<>();
+    private boolean catchingUp;
 
     /** The revision at a {@link System#nanoTime}. The store itself has no times. */
     private record Sample(long revision, long nanos) {}
@@ -30,21 +31,42 @@ public final class KeyUsage {
     /**
      * The usage of the keys.
      *
-     * @param window the time in which the writes were counted: a minute, or less after a start or a compaction
+     * @param window the time in which the writes were counted: a minute, less after a start or a compaction, and more
+     *     after a time without a leader
      */
     public record Result(StoreUsage usage, Duration window) {}
 
     public KeyUsage(Backend backend) {
         this.backend = backend;
-        sample();
     }
 
     /** Records the revisions of the last minute on the timer's thread. */
     public void begin(ScheduledExecutorService timer) {
+        sample();
         RegularCheck.begin(timer, SAMPLE_PAUSE, "record the revision", this::sample);
     }
 
-    private synchronized void sample() {
+    /** Records the revision if it is current. After an outdated one, older writes would count as recent. */
+    synchronized void sample() {
+        if (!samples.isEmpty()) {
+            if (backend.watch().leaderKnown()) {
+                addSample();
+            }
+        } else if (!catchingUp) {
+            // After a start, the member applies its own log again, and then the entries that it has missed.
+            catchingUp = true;
+            backend.node().readBarrier().whenComplete((index, failure) -> caughtUp(failure == null));
+        }
+    }
+
+    private synchronized void caughtUp(boolean success) {
+        catchingUp = false;
+        if (success) {
+            addSample();
+        }
+    }
+
+    private void addSample() {
         samples.addLast(new Sample(backend.store().revision(), System.nanoTime()));
         if (samples.size() > MAX_SAMPLES) {
             samples.removeFirst();

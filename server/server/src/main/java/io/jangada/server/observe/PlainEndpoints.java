@@ -3,7 +3,6 @@ package io.jangada.server.observe;
 import com.google.gson.JsonObject;
 import io.jangada.server.api.ApiVersion;
 import io.jangada.server.api.Backend;
-import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import java.util.HashMap;
@@ -32,20 +31,21 @@ public final class PlainEndpoints {
     /** The memory with which a response begins. It is charged in full while it is sent. */
     private static final long RESPONSE_BYTES = 10 << 10;
 
-    /** The further memory of a request that waits for the metrics. It is charged without a check. */
+    private static final String METRICS = "/metrics";
+
+    /** The memory with which the response with the metrics begins. */
     private static final long METRICS_BYTES = 128 << 10;
 
     private final Map<String, Function<Exchange, CompletableFuture<Response>>> endpoints = new HashMap<>();
 
     public PlainEndpoints(Backend backend, ServerActivity activity) {
         endpoints.put("/version", exchange -> CompletableFuture.completedFuture(Response.json(200, version())));
-        endpoints.put("/metrics", exchange -> metrics(exchange, activity));
+        endpoints.put(METRICS, exchange -> metrics(activity));
         endpoints.put("/health", new HealthEndpoint(backend)::check);
         new HealthProbes(backend).addTo(endpoints);
     }
 
-    private static CompletableFuture<Response> metrics(Exchange exchange, ServerActivity activity) {
-        exchange.charge().add(ClientBudget.Use.WORK, METRICS_BYTES);
+    private static CompletableFuture<Response> metrics(ServerActivity activity) {
         return activity.metrics().thenApply(text -> new Response(200, METRICS_TYPE, text, Map.of()));
     }
 
@@ -63,8 +63,9 @@ public final class PlainEndpoints {
             return null;
         }
         if (METHODS.contains(exchange.method())) {
-            // A connection gets one response also while memory is short, but not many unread ones.
-            exchange.charge().withWork(RESPONSE_BYTES, () -> exchange.respond(endpoint.apply(exchange)));
+            // A connection gets one short response also while memory is short, but not many unread ones.
+            long bytes = exchange.path().equals(METRICS) ? METRICS_BYTES : RESPONSE_BYTES;
+            exchange.charge().withWork(bytes, () -> exchange.respond(endpoint.apply(exchange)));
         } else {
             exchange.respond(Response.methodNotAllowed("GET"));
         }

@@ -3,7 +3,6 @@ package io.jangada.server.observe;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.server.api.Backend;
-import io.jangada.server.api.KeyUsage;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.measure.DurationCounts;
 import io.jangada.server.measure.DurationHistogram;
@@ -29,7 +28,6 @@ public final class ServerActivity implements AutoCloseable {
 
     private final Backend backend;
     private final CallCounts calls;
-    private final KeyUsage usage;
     private final NodeMeasurements node;
     private final LeaderCounts leaders;
     private final Map<String, Supplier<Instant>> expiries;
@@ -50,10 +48,9 @@ public final class ServerActivity implements AutoCloseable {
      */
     public record Totals(DurationCounts reads, DurationCounts writes, long failed, DurationCounts syncs) {}
 
-    private ServerActivity(Backend backend, CallCounts calls, KeyUsage usage, Map<String, Supplier<Instant>> expiries) {
+    private ServerActivity(Backend backend, CallCounts calls, Map<String, Supplier<Instant>> expiries) {
         this.backend = backend;
         this.calls = calls;
-        this.usage = usage;
         this.node = new NodeMeasurements(backend.clusterView());
         this.leaders = new LeaderCounts(backend.store().appliedCounts());
         this.expiries = Map.copyOf(expiries);
@@ -64,9 +61,8 @@ public final class ServerActivity implements AutoCloseable {
      *
      * @param expiries when the certificate for each kind of connections expires
      */
-    public static ServerActivity begin(
-            Backend backend, CallCounts calls, KeyUsage usage, Map<String, Supplier<Instant>> expiries) {
-        ServerActivity activity = new ServerActivity(backend, calls, usage, expiries);
+    public static ServerActivity begin(Backend backend, CallCounts calls, Map<String, Supplier<Instant>> expiries) {
+        ServerActivity activity = new ServerActivity(backend, calls, expiries);
         backend.node().onStatusChange(activity.leaders::changed);
         backend.node().addMetricsListener(activity.node);
         return activity;
@@ -96,11 +92,6 @@ public final class ServerActivity implements AutoCloseable {
     /** Returns the latest 100 slow requests, the newest first. They name keys and users, so show them only to root. */
     public List<SlowRequest> slowRequests() {
         return calls.slowRequests();
-    }
-
-    /** Returns the usage by prefix, which checks the permissions of each caller. */
-    public KeyUsage usage() {
-        return usage;
     }
 
     /**

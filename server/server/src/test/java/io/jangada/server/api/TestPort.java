@@ -44,6 +44,7 @@ public final class TestPort implements AutoCloseable {
     private final ReadPool readPool = new ReadPool(2, 100);
     private final ClientBudget memory;
     private final AccessControl access;
+    private final Backend backend;
     private final ClientPort port;
 
     public TestPort() {
@@ -79,7 +80,7 @@ public final class TestPort implements AutoCloseable {
                 BackupSettings.DEFAULT);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, limits.maxPendingRequests());
-        Backend backend = new Backend(
+        backend = new Backend(
                 node,
                 store,
                 clusterView,
@@ -116,6 +117,10 @@ public final class TestPort implements AutoCloseable {
 
     public FakeNode<KvResponse> node() {
         return node;
+    }
+
+    Backend backend() {
+        return backend;
     }
 
     ClientBudget memory() {

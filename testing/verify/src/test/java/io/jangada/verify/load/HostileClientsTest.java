@@ -139,7 +139,7 @@ final class HostileClientsTest {
                         metrics.getOrDefault("jangada_limit_refusals_total{limit=\"" + limit + "\"}", 0.0) > 0);
     }
 
-    /** A few connections remain, and the request for the metrics, which is charged 138 KiB. */
+    /** A few connections remain, and the request for the metrics, which is charged 128 KiB. */
     private boolean isFree() {
         return MetricsProbe.read(endpoint).entrySet().stream()
                 .filter(metric -> metric.getKey().startsWith("jangada_client_memory_bytes"))
