@@ -35,7 +35,7 @@ final class Timeline {
         membership = now;
         NodeId next = status.raft().leader();
         if (next.isNone() && !leader.isNone()) {
-            add("election", "Term " + term + " has lost its leader " + nameOf(leader, now));
+            add("election", "The leadership of " + nameOf(leader, now) + " in term " + term + " ends");
         } else if (!next.isNone() && (!next.equals(leader) || status.raft().term() != term)) {
             term = status.raft().term();
             add("leader", nameOf(next, now) + " is the leader of term " + term);

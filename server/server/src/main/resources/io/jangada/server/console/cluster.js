@@ -84,7 +84,8 @@ function health(member) {
       replicates && ` It answers the leader, and has the entries up to ${count(progress.match_index)}.`);
   }
   const problems = (member.status?.errors ?? []).map(text => text.replace('etcdserver: ', ''));
-  return problems.length > 0 ? h('p.problem', null, problems.join('; ')) : h('p.good', null, member.state && 'Healthy');
+  return problems.length > 0 ? h('p.problem', null, 'Not healthy: ', problems.join('; '))
+    : h('p.good', null, member.state && 'Healthy');
 }
 
 function log(member, {end, step, first}) {
@@ -96,7 +97,7 @@ function log(member, {end, step, first}) {
   return h('div.log', null,
     h('div.picture', {'aria-hidden': 'true'},
       h('div.whole', null, bars.reverse()), h('div.cells', null, cells),
-      h('small', null, 'whole log'),
+      h('small', null, isDown(member) ? 'last known log' : 'whole log'),
       h('small', null, `entries ${count(first)} to ${count(end)}`, step > 1 && `, ${count(step)} in each box`)),
     h('dl.indexes', null,
       PARTS.map(([part, name]) => h('div', null, h('dt', null, part), h('dd', null, count(index(member, name))))),

@@ -58,13 +58,18 @@ export function panel(title, tools, ...content) {
   return h('section.panel', null, h('div.title', null, h('h2', null, title), h('div.tools', null, tools)), content);
 }
 
-/** Returns a table. A heading that begins with `#` is that of a column of numbers. */
+/**
+ * Returns a table. A heading that begins with `#` is that of a column of numbers. In a narrow window, each row of a
+ * table with more than three columns becomes a list of its cells with their headings.
+ */
 export function table(headings, rows) {
   const kinds = headings.map(heading => heading.startsWith('#') ? '.number' : '');
-  const head = headings.map((heading, i) => h('th' + kinds[i], {scope: 'col'}, heading.replace('#', '')));
-  return h('div.scroll', null, h('table', null,
+  const labels = headings.map(heading => heading.replace('#', ''));
+  const head = labels.map((label, i) => h('th' + kinds[i], {scope: 'col'}, label));
+  const cell = (content, i) => h('td' + kinds[i], {'data-label': labels[i]}, content);
+  return h('div.scroll', null, h(headings.length > 3 ? 'table.wide' : 'table', null,
     h('thead', null, h('tr', null, head)),
-    h('tbody', null, rows.map(row => h('tr', null, row.map((cell, i) => h('td' + kinds[i], null, cell)))))));
+    h('tbody', null, rows.map(row => h('tr', null, row.map(cell))))));
 }
 
 /** Returns the address of a view. Parameters that are empty are left out. */

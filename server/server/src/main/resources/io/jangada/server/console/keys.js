@@ -62,7 +62,7 @@ export function showKeys(view, signal) {
       const {rows, total, next} = await listPage(prefix, from, replaced);
       content = [
         rows.length === 0 ? hint(from ? 'There are no further keys.' : 'There are no keys with this prefix.')
-          : table(['Name', '#Content'], rows.map(each => row(each, prefix.lastIndexOf('/') + 1))),
+          : table(['Name', '#Keys or last change'], rows.map(each => row(each, prefix.lastIndexOf('/') + 1))),
         h('div.pages', null, h('span.hint', null, counted(total, 'key'), prefix && ' with this prefix'),
           from ? link('First page', {prefix}, {class: ''}) : '',
           next !== null && link('Next page', {prefix, from: next}, {class: ''}))];

@@ -8,6 +8,9 @@ import {addressOf} from './keys.js';
 const ROWS = 25;
 const SHOWN_KEYS = 5;
 
+/** The API lists all leases at once. A list with this many of them is reused for a second. */
+const LEASES_PER_SECOND = 2000;
+
 const keyLink = key =>
   h('a.key', {href: addressOf({prefix: key.slice(0, key.lastIndexOf('/') + 1), key})}, brief(key, 80));
 const leaseLink = id => h('a.key.id', {href: address('leases', {id: hexId(id)})}, hexId(id));
@@ -23,17 +26,31 @@ export function showLeases(view, signal) {
     const first = Math.max(0, parseInt(parameters.get('from')) || 0);
     // Leases whose keys are too many or not permitted are not asked for them again.
     const keyProblems = new Map();
+    const listIds = idLister(id);
     update(view, hint('Loading …'));
     repeat(left, 3000, async () => {
-      const content = await page(id, first, keyProblems).catch(error => panel('Leases', null, problem(error)));
+      const content = await listIds().then(ids => page(ids, id, first, keyProblems))
+        .catch(error => panel('Leases', null, problem(error)));
       if (!left.aborted) update(view, content);
     });
   };
 }
 
-async function page(id, first, keyProblems) {
-  const ids = id ? [(id.startsWith('-') ? '-' : '') + BigInt('0x' + id.replace('-', ''))]
-    : ((await call('leases')).leases ?? []).map(lease => lease.ID);
+/** Returns a function that returns the decimal ids of all leases, or only that of the lease with this id. */
+function idLister(id) {
+  if (id) return async () => [(id.startsWith('-') ? '-' : '') + BigInt('0x' + id.replace('-', ''))];
+  let ids = [];
+  let validUntil = 0;
+  return async () => {
+    if (performance.now() >= validUntil) {
+      ids = ((await call('leases')).leases ?? []).map(lease => lease.ID);
+      validUntil = performance.now() + 1000 * ids.length / LEASES_PER_SECOND;
+    }
+    return ids;
+  };
+}
+
+async function page(ids, id, first, keyProblems) {
   const leases = await Promise.all(ids.slice(first, first + ROWS).map(each => readLease(each, keyProblems)));
   // A lock or an election has one key for each client: its name, a slash, and the client's lease.
   const names = new Set(leases.flatMap(lease => lease.keys.filter(key => key.endsWith('/' + hexId(lease.id)))
@@ -76,7 +93,7 @@ async function lockRow(name) {
     const {kvs: [holder, ...waiting] = [], count: all} = await range(
       {...rangeOf(name + '/'), sort_target: 'CREATE', sort_order: 'ASCEND', limit: 1 + SHOWN_KEYS});
     const client = kv => kv.lease ? leaseLink(kv.lease) : keyLink(decode(kv.key));
-    return [title, holder && client(holder), h('span.key', null, brief(decode(holder?.value), 80)),
+    return [title, holder && client(holder), h('span.key', null, brief(decode(holder?.value), 80) || '–'),
       h('div.items', null, waiting.map(client), all > 1 + SHOWN_KEYS && `and ${count(all - 1 - SHOWN_KEYS)} more`)];
   } catch (error) {
     return [title, problem(error), '', ''];

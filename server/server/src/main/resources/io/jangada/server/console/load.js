@@ -44,7 +44,8 @@ export function showLoad(view, signal) {
     try {
       const history = await call('load');
       charts.forEach(draw => draw(history));
-      update(state, hint(`The load of ${cluster.self?.name ?? 'this member'} in the last hour, or since its start. `,
+      update(state, hint(`The requests that clients have sent to ${cluster.self?.name ?? 'this member'}, `,
+        'and its disk, in the last hour. ',
         history.time.length === 0 ? 'The first values appear in a few seconds.' : 'Each point covers 5 seconds.'));
     } catch (error) {
       update(state, problem(error));
@@ -119,14 +120,14 @@ function usageOf(prefix, {groups = [], group_count, total = {}, window_millis, s
   const bytesOf = group => Number(group.bytes ?? 0) + Number(group.history_bytes ?? 0);
   const figures = group => [
     count(group.keys), size(group.bytes), size(group.history_bytes),
-    (window_millis > 0 ? 1000 * (group.writes ?? 0) / window_millis : 0).toFixed(1)];
+    rounded(window_millis > 0 ? 1000 * (group.writes ?? 0) / window_millis : 0)];
   const share = group =>
     h('div.share', null, h('i.applied', {style: `width: ${100 * bytesOf(group) / bytesOf(total)}%`}));
   const isFolder = name => name.endsWith('/') && name !== prefix;
   const link = name => h('a.key',
     {href: isFolder(name) ? address('load', {prefix: show(name)}) : addressOf({prefix, key: name})}, brief(name, 80));
   return [
-    table(['Prefix or key', 'Share of the bytes', '#Keys', '#Current', '#History', '#Writes/s'], [
+    table(['Prefix or key', 'Share of the bytes', '#Keys', '#Current size', '#Old versions', '#Writes/s'], [
       ...groups.map(group => [
         link(decode(group.name)), share(group), ...figures(group)]),
       [`Total of ${counted(group_count, 'group')}`, '', ...figures(total)]]),
@@ -140,5 +141,6 @@ function slowRequests({requests}) {
       clock(request.time), request.call, `${count(request.millis)} ms`,
       `${request.stage}, ${count(request.stageMillis)} ms`,
       h('span.key', null, request.key, request.rangeEnd && ` to ${request.rangeEnd}`),
-      `${request.user} ${request.address}`, size(request.requestBytes), size(request.responseBytes), request.outcome]));
+      `${request.user} ${request.address}`, size(request.requestBytes), size(request.responseBytes),
+      request.outcome.replace('etcdserver: ', '')]));
 }

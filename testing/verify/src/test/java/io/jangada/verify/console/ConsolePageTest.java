@@ -73,6 +73,7 @@ class ConsolePageTest {
             fill();
             tab.open(dev.log().replaceFirst("(?s).*Console: (\\S+).*", "$1"));
             tab.awaitText(".figures", "3 of 3");
+            tabReachesEachControl(tab);
             browses(tab);
             keysStayText(tab);
             edits(tab);
@@ -86,6 +87,7 @@ class ConsolePageTest {
             limitsAUser(tab);
             allowsRoot(tab);
             assertThat(tab.errors()).isEmpty();
+            staysOutOfFrames(tab);
         }
     }
 
@@ -119,6 +121,32 @@ class ConsolePageTest {
                         .setKey(ByteString.copyFromUtf8(key))
                         .build())
                 .getKvsList();
+    }
+
+    /** The view is updated twice a second, which must not move the focus. */
+    private static void tabReachesEachControl(BrowserTab tab) {
+        String controls = "[...document.querySelectorAll('a, button, [tabindex]')]";
+        int count = Integer.parseInt(tab.evaluate(controls + ".length"));
+        assertThat(count).isGreaterThan(15);
+        for (int i = 0; i < count; i++) {
+            tab.key("Tab", 9, "");
+            assertThat(tab.evaluate(controls + ".indexOf(document.activeElement)"))
+                    .isEqualTo(Integer.toString(i));
+            if (i == 4) {
+                tab.evaluate("import('./members.js').then(members => new Promise(updated =>"
+                        + " members.clusterEvents.addEventListener('change', updated)))");
+            }
+        }
+    }
+
+    /** A page of the same origin can read its frames, unless the browser has blocked them. */
+    private void staysOutOfFrames(BrowserTab tab) {
+        tab.open("http://127.0.0.1:" + port + "/version");
+        tab.awaitText("body", "etcdserver");
+        String isShown = "new Promise(done => document.body.append(Object.assign(document.createElement('iframe'),"
+                + " {src: %s, onload: event => done(event.target.contentDocument !== null)})))";
+        assertThat(tab.evaluate(isShown, "/health")).isEqualTo("true");
+        assertThat(tab.evaluate(isShown, "/console/")).isEqualTo("false");
     }
 
     private void browses(BrowserTab tab) throws IOException {
@@ -262,12 +290,15 @@ class ConsolePageTest {
             tab.press("header", view);
             tab.awaitText("main", view.equals("Cluster") ? "Timeline" : view.equals("Leases") ? "/locks/" : "/jobs/");
             tab.picture("narrow-" + view);
-            assertThat(tab.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+            assertThat(tab.evaluate("[...document.querySelectorAll('html, .scroll')]"
+                            + ".every(each => each.scrollWidth <= each.clientWidth)"))
                     .as(view)
                     .isEqualTo("true");
         }
         assertThat(tab.evaluate("getComputedStyle(document.body).backgroundColor"))
                 .isEqualTo("rgb(16, 22, 27)");
+        tab.show(1280, 760, "dark");
+        tab.picture("dark");
         tab.show(1280, 760, "light");
     }
 
@@ -303,6 +334,7 @@ class ConsolePageTest {
         assertThatThrownBy(() -> last.kv().range(needsLeader)).isInstanceOf(StatusRuntimeException.class);
         tab.press("header", "Load");
         tab.awaitText("#slow", SCRIPT);
+        tab.awaitText("#usage", "/jobs/");
         tab.evaluate("document.getElementById('slow').scrollIntoView()");
         tab.picture("slow");
         tab.press("header", "Cluster");
