@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import json
 import os
+import re
 import secrets
 import shutil
 import signal
@@ -120,6 +121,16 @@ def install(replicas):
         f"--kube-token={token}", *(f"--set={key}={value}" for key, value in values.items()))
 
 
+def check_rules():
+    """The rules must match the job of this release, and of no other."""
+    objects = "/apis/monitoring.coreos.com/v1/namespaces/default/%s/store"
+    (endpoint,) = api("GET", objects % "podmonitors")["spec"]["podMetricsEndpoints"]
+    (job,) = (rule["replacement"] for rule in endpoint["relabelings"] if rule["targetLabel"] == "job")
+    (group,) = api("GET", objects % "prometheusrules")["spec"]["groups"]
+    for rule in group["rules"]:
+        assert set(re.findall(r'job=~?"[^"]*"', rule["expr"])) == {f'job="{job}"'}, rule
+
+
 class Client:
     """Writes new keys through the ready pods, and records those that the cluster acknowledges."""
 
@@ -230,6 +241,7 @@ try:
         start_kubernetes(stack)
         create_secrets()
         install(3)
+        check_rules()
         print("ok: helm lint passes, and the API server accepts all objects")
         pods = Kubelet(api, api_port, work / "apiserver.crt", "store", installation, work)
         stack.callback(pods.close)

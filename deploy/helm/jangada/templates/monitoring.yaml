@@ -1,5 +1,7 @@
 {{- if .Values.monitoring.enabled }}
 {{- $labels := merge (dict) .Values.monitoring.labels (include "jangada.labels" . | fromYaml) }}
+{{- $job := printf "jangada/%s/%s" .Release.Namespace (include "jangada.name" .) }}
+{{- $rules := .Files.Get "files/alerts.yml" | required "The chart lacks files/alerts.yml." }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -12,7 +14,7 @@ spec:
     - port: metrics
       relabelings:
         # The rules group the members of a cluster by this label.
-        - {targetLabel: job, replacement: "jangada/{{ .Release.Namespace }}/{{ include "jangada.name" . }}"}
+        - {targetLabel: job, replacement: {{ $job | quote }} }
         - {targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -20,7 +22,8 @@ kind: PrometheusRule
 metadata:
   name: {{ include "jangada.name" . }}
   labels: {{ toJson $labels }}
-spec: {{- .Files.Get "files/alerts.yml" | required "The chart lacks files/alerts.yml." | nindent 2 }}
+# Each release has its own rules. If they matched the jobs of all releases, each alert would fire once for each release.
+spec: {{ $rules | replace `job=~".*jangada.*"` (printf "job=%q" $job) | fromYaml | toJson }}
 ---
 apiVersion: v1
 kind: ConfigMap
