@@ -516,7 +516,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds sources, Javadoc, lists of all dependencies and (in bom/pom.xml) signatures: mvn -Prelease install -->
+      <!-- Adds sources, Javadoc, lists of all dependencies and (in bom/pom.xml) signatures. See CONTRIBUTING.md. -->
       <id>release</id>
       <build>
         <plugins>

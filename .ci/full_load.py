@@ -1,17 +1,19 @@
 """Fills the buffers, the caches and the index of a server, and checks that it still serves.
 
-Usage: full_load.py HOST:PORT JANGADA
+Usage: full_load.py HOST:PORT JANGADA KEY_BYTES
+Longer keys fill a large index sooner.
 """
 import base64
 import collections
 import http.client
+import itertools
 import json
 import random
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
-endpoint, jangada = sys.argv[1:]
+endpoint, jangada, key_bytes = sys.argv[1:]
 outcomes = collections.Counter()
 
 
@@ -50,8 +52,18 @@ def large_request(number):
 
 
 def many_keys(number):
-    puts = [{"requestPut": {"key": encoded(b"many/%05d/%03d" % (number, i) + b"." * 500)}} for i in range(128)]
+    puts = [{"requestPut": {"key": encoded(b"many/%05d/%03d" % (number, i) + b"." * int(key_bytes))}}
+            for i in range(128)]
     return call("txn", json.dumps({"success": puts}))
+
+
+def index_fill():
+    """Returns the used part of the memory for the index."""
+    server = http.client.HTTPConnection(endpoint, timeout=120)
+    server.request("GET", "/metrics")
+    metrics = dict(line.rsplit(" ", 1) for line in server.getresponse().read().decode().splitlines())
+    server.close()
+    return float(metrics["jangada_index_memory_bytes"]) / float(metrics["jangada_index_memory_limit_bytes"])
 
 
 subprocess.run([jangada, "bench", "put", "--endpoints", endpoint, "--timeout", "60000", "--clients", "100",
@@ -59,7 +71,14 @@ subprocess.run([jangada, "bench", "put", "--endpoints", endpoint, "--timeout", "
 with ThreadPoolExecutor(48) as clients:
     assert any(list(clients.map(large_request, range(320)))), outcomes
 with ThreadPoolExecutor(8) as clients:
-    assert any(list(clients.map(many_keys, range(500)))), outcomes
-print("  outcomes:", dict(outcomes))
+    for first in itertools.count(0, 64):
+        if not any(list(clients.map(many_keys, range(first, first + 64)))):
+            break
+fill = index_fill()
+assert fill > 0.9, (fill, outcomes)
+# The buffers of the clients must also fit beside the full index.
+with ThreadPoolExecutor(48) as clients:
+    assert any(list(clients.map(large_request, range(192)))), outcomes
+print(f"  index: {fill:.0%}; outcomes:", dict(outcomes))
 assert call("range", keys(b"bench/1/", b"bench/10")), outcomes
 assert call("deleterange", keys(b"large/", b"large0")), outcomes

@@ -33,7 +33,7 @@
   <properties>
     <!-- The version of all modules. Set another one with -Drevision=1.2.3. -->
     <revision>0.1.0-SNAPSHOT</revision>
-    <!-- A placeholder. A public release sets the URL of its git repository with -Djangada.url. -->
+    <!-- A placeholder. The profile `release` requires the URL of the git repository in -Djangada.url. -->
     <jangada.url>https://example.org/jangada</jangada.url>
     <!-- The published POM of this module keeps its dependencyManagement. The other modules remove theirs. -->
     <jangada.published.versions>resolve</jangada.published.versions>
@@ -174,6 +174,29 @@
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>project-url</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>jangada.url</property>
+                      <regex>(?!https://example\.org/)\w+://\S+</regex>
+                      <regexMessage>Cannot release with the URL '${jangada.url}'. Set -Djangada.url to the URL of the git repository.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-gpg-plugin</artifactId>

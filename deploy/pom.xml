@@ -19,6 +19,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jangada.archives.skip>false</jangada.archives.skip>
+    <!-- Debian requires this field. The profile `release` rejects the placeholder. -->
+    <jangada.maintainer>Local build &lt;unset@jangada.invalid&gt;</jangada.maintainer>
   </properties>
 
   <dependencies>
@@ -59,7 +61,36 @@
                     <argument>${project.version}</argument>
                     <argument>${project.build.outputTimestamp}</argument>
                     <argument>${java.home}</argument>
+                    <argument>${jangada.maintainer}</argument>
                   </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>maintainer</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>jangada.maintainer</property>
+                      <regex>(?!Local build ).+ &lt;\S+@\S+&gt;</regex>
+                      <regexMessage>Cannot release the Debian package with the maintainer '${jangada.maintainer}'. Set -Djangada.maintainer='NAME &lt;ADDRESS&gt;'.</regexMessage>
+                    </requireProperty>
+                  </rules>
                 </configuration>
               </execution>
             </executions>

@@ -184,6 +184,10 @@
                   <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/THIRD-PARTY.txt</resource>
+                  <file>${maven.multiModuleProjectDirectory}/NOTICE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/DEPENDENCIES.md</resource>
                   <file>${maven.multiModuleProjectDirectory}/docs/dependencies.md</file>
                 </transformer>

@@ -87,6 +87,19 @@ final class PublishedPomTest {
                 .containsExactlyInAnyOrderElementsOf(needed);
     }
 
+    /** JUnit is the only library that no archive and no jar contains. */
+    @Test
+    void eachLibraryWithAnotherLicenseThanApacheHasItsNotice() {
+        String page = SourceTree.read(SourceTree.root().resolve("docs/dependencies.md"));
+        List<String> others = LICENSED.matcher(page)
+                .results()
+                .filter(row -> !row.group().contains("| Apache 2.0"))
+                .map(row -> row.group(1))
+                .filter(name -> !name.startsWith("org.junit."))
+                .toList();
+        assertThat(SourceTree.read(SourceTree.root().resolve("NOTICE"))).contains(others);
+    }
+
     @Test
     void onePropertySetsTheVersionOfAllModules() {
         for (Path pom : SourceTree.files("pom.xml")) {

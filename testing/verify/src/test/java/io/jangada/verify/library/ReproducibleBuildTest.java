@@ -50,6 +50,7 @@ final class ReproducibleBuildTest {
                         "-am",
                         "verify",
                         "-Dgpg.skip",
+                        "-Djangada.url=https://jangada.invalid/jangada",
                         "-Dmaven.test.skip",
                         "-Dspotless.check.skip",
                         "-Dcheckstyle.skip"),
