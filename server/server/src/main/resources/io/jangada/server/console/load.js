@@ -9,6 +9,7 @@ import {cluster} from './members.js';
 import uPlot from './uplot.js';
 
 const HEIGHT = 170;
+const TWO_DECIMALS = {minimumFractionDigits: 2, maximumFractionDigits: 2};
 const DASHED = [5, 4];
 const POWERS_OF_2 = Array.from({length: 50}, (unused, i) => 2 ** i);
 const milliseconds = value => rounded(value) + ' ms';
@@ -120,7 +121,7 @@ function usageOf(prefix, {groups = [], group_count, total = {}, window_millis, s
   const bytesOf = group => Number(group.bytes ?? 0) + Number(group.history_bytes ?? 0);
   const figures = group => [
     count(group.keys), size(group.bytes), size(group.history_bytes),
-    rounded(window_millis > 0 ? 1000 * (group.writes ?? 0) / window_millis : 0)];
+    (window_millis > 0 ? 1000 * (group.writes ?? 0) / window_millis : 0).toLocaleString('en-US', TWO_DECIMALS)];
   const share = group =>
     h('div.share', null, h('i.applied', {style: `width: ${100 * bytesOf(group) / bytesOf(total)}%`}));
   const isFolder = name => name.endsWith('/') && name !== prefix;

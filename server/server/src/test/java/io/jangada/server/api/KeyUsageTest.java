@@ -27,7 +27,7 @@ class KeyUsageTest {
     @Test
     void writesCountOnlyAfterAStartedMemberHasCaughtUp() {
         KeyUsage usage = new KeyUsage(port.backend());
-        port.node().failNext(new TimeoutException("the member is behind"));
+        port.node().failNext(new TimeoutException("the member lags"));
         usage.sample();
         apply(5);
         assertThat(writes(usage)).isZero();
