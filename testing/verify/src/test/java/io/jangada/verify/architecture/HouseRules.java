@@ -75,7 +75,7 @@ final class HouseRules {
             Set.of("io.jangada.node.apply"),
             Set.of("io.jangada.node.disk"),
             Set.of("io.jangada.node.request"),
-            Set.of("io.jangada.node.observe", "io.jangada.node.thread"));
+            Set.of("io.jangada.node.memory", "io.jangada.node.observe", "io.jangada.node.thread"));
 
     /** An allow-list, so that packages which Java or a library adds later are forbidden too. */
     static final ArchRule CORE_USES_ALMOST_NOTHING = classes()
