@@ -59,7 +59,7 @@ final class GroupCatalog implements Closeable {
     static GroupCatalog open(Disk disk, LogIdentity owner, LogOptions ofGroups, Resources opened) throws IOException {
         int segmentBytes = Math.min(ofGroups.segmentBytes(), MAX_SEGMENT_BYTES);
         LogOptions options = new LogOptions(segmentBytes, 4 << 10, 0, ofGroups.folderIds(), Runnable::run, 0);
-        GroupCatalog catalog = new GroupCatalog(SegmentedLog.open(disk, owner, options));
+        GroupCatalog catalog = new GroupCatalog(SegmentedLog.openCatalog(disk, owner, options));
         opened.add(catalog);
         catalog.load(disk.location());
         return catalog;

@@ -12,6 +12,7 @@ import io.jangada.node.SharedTransport;
 import io.jangada.node.WorkerPool;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
+import io.jangada.storage.SharedLog;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
@@ -24,9 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class HostBuilder {
     private final PeerSettings endpoint = new PeerSettings();
     private final NodeSettings defaults = NodeSettings.forManyGroups();
-    /** Small files and buffers, and no thread to prepare a segment, because each group has its own. */
-    private LogOptions logOptions = new LogOptions(
-            256 << 10, 32 << 10, 1, LogOptions.DEFAULT.folderIds(), Runnable::run, LogOptions.DEFAULT.reserveBytes());
+    /** 0 for the default. */
+    private int segmentBytes;
 
     private WorkerPool.Sizes threads =
             new WorkerPool.Sizes(Math.max(2, Runtime.getRuntime().availableProcessors()), 8, 4);
@@ -130,9 +130,12 @@ public final class HostBuilder {
         return this;
     }
 
-    /** Sets the size of a log file. The default is 256 KiB. Larger files need fewer syncs but more space. */
+    /**
+     * Sets the size of a file of the log that the groups share. The default is 16 MiB, and 1 MiB in memory. The files
+     * have at least 32 KiB. Larger files need fewer syncs but more space.
+     */
     public HostBuilder segmentBytes(int bytes) {
-        logOptions = logOptions.withSegmentBytes(bytes);
+        segmentBytes = LogOptions.DEFAULT.withSegmentBytes(bytes).segmentBytes();
         return this;
     }
 
@@ -167,9 +170,12 @@ public final class HostBuilder {
             LogOptions logs = logOptions(environment);
             GroupCatalog catalog =
                     GroupCatalog.open(environment.openCatalog(), new LogIdentity(endpoint.cluster, self), logs, opened);
+            SharedLog log = SharedLog.open(environment.openLog(), new LogIdentity(endpoint.cluster, self), logs);
+            opened.add(log);
+            HostStores stores = new HostStores(log, environment);
             // A crash may have interrupted a removal.
             for (GroupId removed : catalog.removed()) {
-                environment.delete(removed);
+                stores.delete(removed);
             }
             Transport transport = endpoint.open(defaults, catalog.incarnation());
             opened.add(transport::close);
@@ -189,6 +195,7 @@ public final class HostBuilder {
                             logs,
                             environment,
                             catalog,
+                            stores,
                             shared,
                             transport),
                     opened);
@@ -217,12 +224,14 @@ public final class HostBuilder {
     }
 
     private LogOptions logOptions(HostEnvironment environment) {
+        boolean onDisk = customEnvironment == null && folder instanceof HostFolder.OnDisk;
+        LogOptions usual = LogOptions.DEFAULT;
         return new LogOptions(
-                logOptions.segmentBytes(),
-                logOptions.writeBufferBytes(),
-                logOptions.spareSegments(),
+                segmentBytes != 0 ? segmentBytes : onDisk ? 16 << 20 : 1 << 20,
+                usual.writeBufferBytes(),
+                usual.spareSegments(),
                 environment::newIncarnation,
-                logOptions.preparer(),
-                logOptions.reserveBytes());
+                onDisk ? usual.preparer() : Runnable::run,
+                usual.reserveBytes());
     }
 }

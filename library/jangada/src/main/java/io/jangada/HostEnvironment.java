@@ -2,6 +2,7 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
@@ -19,7 +20,17 @@ public interface HostEnvironment extends AutoCloseable {
     /** Opens the folder with the list of groups. */
     Disk openCatalog() throws IOException;
 
-    /** Opens the data folder of a group, and creates it if it does not exist. */
+    /** Opens the folder of the log that the groups share. The default is the folder of the reserved group 0. */
+    default Disk openLog() throws IOException {
+        return open(SharedTransport.HOST_GROUP);
+    }
+
+    /** Returns the storage that a starting node uses for its log. A simulator can wrap the log to observe it. */
+    default Storage observe(GroupId group, Storage log) {
+        return log;
+    }
+
+    /** Opens the folder for the snapshots and members of a group, and creates it if it does not exist. */
     Disk open(GroupId group) throws IOException;
 
     /** Deletes the data folder of a group, if it exists. */

@@ -14,9 +14,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The data of a host: the catalog in {@code host}, and an ordinary data folder for each group in {@code groups}. */
+/**
+ * The data of a host: the catalog in {@code host}, the shared log in {@code log}, and a folder for the snapshots and
+ * members of each group in {@code groups}.
+ */
 sealed interface HostFolder {
     Disk openCatalog() throws IOException;
+
+    Disk openLog() throws IOException;
 
     Disk open(GroupId group) throws IOException;
 
@@ -32,10 +37,15 @@ sealed interface HostFolder {
                         + "', but no folder 'host'. Use an empty folder, or the complete folder of this host");
             }
             Disk catalog = RealDisk.open(path.resolve("host"));
-            // The log of each group reports if its files stay readable.
-            PrivateFiles.restrictFolder(path, List.of("host", "groups")::contains);
+            // The shared log reports if its files stay readable.
+            PrivateFiles.restrictFolder(path, List.of("host", "log", "groups")::contains);
             PrivateFiles.restrictFolder(path.resolve("host"), name -> true);
             return catalog;
+        }
+
+        @Override
+        public Disk openLog() throws IOException {
+            return RealDisk.open(path.resolve("log"));
         }
 
         @Override
@@ -64,6 +74,11 @@ sealed interface HostFolder {
 
         @Override
         public Disk openCatalog() {
+            return new MemoryDisk();
+        }
+
+        @Override
+        public Disk openLog() {
             return new MemoryDisk();
         }
 

@@ -22,6 +22,7 @@ record HostParts(
         LogOptions logOptions,
         HostEnvironment environment,
         GroupCatalog catalog,
+        HostStores stores,
         SharedTransport transport,
         Transport carrier) {
     /** Returns the default settings of a group. */
@@ -36,9 +37,9 @@ record HostParts(
 
     /** Returns the default stores of a group. */
     StoreSettings storeSettings() {
-        StoreSettings stores = new StoreSettings();
-        stores.use(owner -> environment.open(owner.group()));
-        stores.logOptions = logOptions;
-        return stores;
+        StoreSettings settings = new StoreSettings();
+        settings.use(stores);
+        settings.logOptions = logOptions;
+        return settings;
     }
 }

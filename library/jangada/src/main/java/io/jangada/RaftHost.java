@@ -117,7 +117,7 @@ public final class RaftHost implements AutoCloseable {
                     group, "it has returned " + ReplicaIncarnation.MAX_GENERATION + " times. Use another host");
         }
         // The removal, or an earlier attempt to return, may have failed halfway.
-        parts.environment().delete(group);
+        parts.stores().delete(group);
     }
 
     private synchronized void requireRoom(GroupId group) {
@@ -177,7 +177,7 @@ public final class RaftHost implements AutoCloseable {
                 node.close();
             }
             parts.catalog().remove(group);
-            parts.environment().delete(group);
+            parts.stores().delete(group);
             return true;
         } finally {
             endChange(group);

@@ -7,6 +7,7 @@ import io.jangada.api.spi.Storage;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.SharedLogView;
 import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.disk.Disk;
@@ -33,13 +34,15 @@ final class StoreSettings {
     StoreFactory<? extends SnapshotStore> customSnapshots;
 
     private @Nullable StoreFactory<Disk> disk;
+    private @Nullable HostStores host;
 
     /** The open stores of a node. The folder is null if both stores are custom and no directory is set. */
     record Stores(
             Storage log, SnapshotStore snapshots, @Nullable Disk folder) {}
 
-    void use(StoreFactory<Disk> source) {
-        disk = source;
+    void use(HostStores ofHost) {
+        host = ofHost;
+        disk = owner -> ofHost.environment().open(owner.group());
     }
 
     void useFolder(Path path) {
@@ -63,21 +66,29 @@ final class StoreSettings {
             SnapshotStore snapshots =
                     requireNonNull(customSnapshots.open(owner), "The factory of snapshotStore() returned null");
             opened.add(snapshots::close);
-            return new Stores(log, snapshots, folder);
+            return new Stores(observed(log, owner), snapshots, folder);
         }
-        // With a custom log, the log in the folder stays empty. It provides the lock and the identity of the folder.
-        SegmentedLog inFolder = openFolder(folder, owner, opened);
+        // With a custom log, the default log stays empty. It provides the lock and the identity of the folder.
+        Storage inFolder = openFolder(folder, owner, opened);
         Storage log = customLog == null ? inFolder : openCustom(customLog, owner, opened);
-        SnapshotStore snapshots = SnapshotFiles.open(inFolder, snapshotOptions, lastApplied.getAsLong());
+        SnapshotStore snapshots = inFolder instanceof SharedLogView view
+                ? SnapshotFiles.open(view, snapshotOptions, lastApplied.getAsLong())
+                : SnapshotFiles.open((SegmentedLog) inFolder, snapshotOptions, lastApplied.getAsLong());
         opened.add(snapshots::close);
-        return new Stores(log, snapshots, folder);
+        return new Stores(observed(log, owner), snapshots, folder);
     }
 
-    private SegmentedLog openFolder(@Nullable Disk folder, StoreOwner owner, Resources opened) throws IOException {
+    private Storage observed(Storage log, StoreOwner owner) {
+        return host == null ? log : host.environment().observe(owner.group(), log);
+    }
+
+    private Storage openFolder(@Nullable Disk folder, StoreOwner owner, Resources opened) throws IOException {
         if (folder == null) {
             throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
         }
-        SegmentedLog log = SegmentedLog.open(folder, new LogIdentity(owner.cluster(), owner.node()), logOptions);
+        Storage log = host != null
+                ? host.log().open(owner.group(), folder, logOptions.reserveBytes())
+                : SegmentedLog.open(folder, new LogIdentity(owner.cluster(), owner.node()), logOptions);
         opened.add(log::close);
         if (customLog != null && log.recovered().hardState().term() > 0) {
             throw new IOException("Cannot use logStore() with " + folder.location() + ": the node would lose the log in"

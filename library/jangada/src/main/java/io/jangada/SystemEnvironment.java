@@ -21,6 +21,11 @@ record SystemEnvironment(HostFolder folder, WorkerPool pool) implements HostEnvi
     }
 
     @Override
+    public Disk openLog() throws IOException {
+        return folder.openLog();
+    }
+
+    @Override
     public Disk open(GroupId group) throws IOException {
         return folder.open(group);
     }

@@ -94,10 +94,12 @@ class RaftHostTest {
     void lostDataIsDetected() throws IOException {
         RaftHost host = start(builder());
         alone(host, FIRST).close();
-        Files.move(folder.resolve("groups/1"), folder.resolve("groups/moved"));
-        assertThatThrownBy(() -> alone(host, FIRST)).hasMessageContaining("deleted or replaced");
-
         host.close();
+        Files.move(folder.resolve("log"), folder.resolve("moved log"));
+        try (RaftHost withoutLog = builder().start()) {
+            assertThatThrownBy(() -> alone(withoutLog, FIRST)).hasMessageContaining("deleted or replaced");
+        }
+
         Files.move(folder.resolve("host"), folder.resolve("moved"));
         assertThatThrownBy(builder()::start).hasMessageContaining("no folder 'host'");
     }

@@ -8,6 +8,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +95,13 @@ class ReleasedFoldersTest {
             }
         }
         assertPrivate(folder.resolve("host"));
+        try (Stream<Path> files = Files.list(folder.resolve("host/groups/7"))) {
+            assertThat(files.map(Path::toString)).allMatch(name -> name.matches(".*(MEMBERS|\\.snapshot)"));
+        }
+        // A released host opens its list of groups as the log of a node, and accepts only version 3.
+        assertThat(ByteBuffer.wrap(Files.readAllBytes(folder.resolve("host/host/IDENTITY")))
+                        .getInt(8))
+                .isGreaterThan(3);
     }
 
     /** Released versions created folders that all users could read. */

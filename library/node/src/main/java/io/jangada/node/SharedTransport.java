@@ -54,6 +54,7 @@ public final class SharedTransport implements AutoCloseable {
         // The heartbeats have their own thread. If they waited for busy groups, all idle groups would start elections.
         shared.runners = List.of(
                 pool.threads.runnerFor(shared.groups, SharedThreads.Kind.LOOP, clock),
+                pool.threads.runnerFor(shared.groups.journal(), SharedThreads.Kind.DISK, clock),
                 new WorkerThread(shared.heartbeats, clock, "jangada-" + self + "-heartbeats"));
         shared.runners.forEach(WorkerRunner::start);
         return shared;
@@ -69,9 +70,9 @@ public final class SharedTransport implements AutoCloseable {
                 requireNonNull(self, "self"), transport, requireNonNull(timing, "timing"), clock, seed);
     }
 
-    /** Returns the workers that send the heartbeats and check the groups. */
+    /** Returns the workers that send the heartbeats, check the groups and write their shared log. */
     public List<Worker> workers() {
-        return List.of(heartbeats, groups);
+        return List.of(heartbeats, groups, groups.journal());
     }
 
     /** Returns the transport for the node of a group. Close it after the node, and before the group starts again. */

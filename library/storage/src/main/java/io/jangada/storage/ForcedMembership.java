@@ -1,5 +1,6 @@
 package io.jangada.storage;
 
+import io.jangada.api.spi.Storage;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
@@ -13,12 +14,8 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.TermStart;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.disk.Disk;
-import io.jangada.storage.disk.RealDisk;
-import io.jangada.storage.file.FileNames;
-import io.jangada.storage.format.FolderIdentity;
-import io.jangada.storage.inspect.ReadOnlyDisk;
+import io.jangada.storage.snapshot.SnapshotRecovery;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -81,14 +78,14 @@ public final class ForcedMembership {
      * @throws StorageRefusedException if the folder is in use
      */
     public static Survivor describe(Path folder) throws IOException {
-        return describe(existing(folder));
+        try (StoppedLog log = StoppedLog.open(folder, true)) {
+            return survivor(log);
+        }
     }
 
     /** Returns the content of this folder as {@link #describe(Path)} does. */
     public static Survivor describe(Disk disk) throws IOException {
-        ReadOnlyDisk readOnly = new ReadOnlyDisk(disk);
-        try (SegmentedLog log =
-                SegmentedLog.open(readOnly, ownerOf(readOnly), LogOptions.DEFAULT.withSpareSegments(0))) {
+        try (StoppedLog log = StoppedLog.read(disk)) {
             return survivor(log);
         }
     }
@@ -112,7 +109,9 @@ public final class ForcedMembership {
 
     /** Appends a membership as {@link #append(Disk, LogOptions, Membership, long)} does. */
     public static Survivor append(Path folder, Membership membership, long newTerm) throws IOException {
-        return append(existing(folder), LogOptions.DEFAULT, membership, newTerm);
+        try (StoppedLog log = StoppedLog.open(folder, false)) {
+            return append(log, membership, newTerm);
+        }
     }
 
     /**
@@ -126,68 +125,57 @@ public final class ForcedMembership {
      */
     public static Survivor append(Disk disk, LogOptions options, Membership membership, long newTerm)
             throws IOException {
-        LogIdentity owner = ownerOf(disk);
+        try (StoppedLog log = StoppedLog.open(disk, options)) {
+            return append(log, membership, newTerm);
+        }
+    }
+
+    private static Survivor append(StoppedLog stopped, Membership membership, long newTerm) throws IOException {
+        LogIdentity owner = stopped.owner();
         if (membership.isJoint() || !membership.voters().contains(owner.node())) {
             throw new IllegalArgumentException("cannot force voters " + membership.voters() + " and outgoing voters "
                     + membership.outgoing() + ": this node, " + owner.node()
                     + ", must be a voter, and there must be no outgoing voters");
         }
-        try (SegmentedLog log = SegmentedLog.open(disk, owner, options)) {
-            Survivor before = survivor(log);
-            if (newTerm < before.nextTerm()) {
-                throw new IllegalArgumentException("cannot use term " + newTerm + ": this node knows term "
-                        + (before.nextTerm() - 1) + ". Use " + before.nextTerm() + " or a higher term");
-            }
-            SnapshotMeta snapshot = before.snapshot();
-            LogBase base = snapshot != null && !contains(log.recovered(), snapshot)
-                    ? new LogBase(snapshot.index(), snapshot.term(), true)
-                    : null;
-            long index = before.lastIndex() + 1;
-            log.write(new WriteBatch(
-                    1,
-                    new HardState(newTerm, NodeId.NONE),
-                    base,
-                    WriteBatch.KEEP_ALL,
-                    List.of(Entry.membership(index, newTerm, membership)),
-                    Promised.NOTHING,
-                    WriteBatch.SalvageFate.DROP));
-            log.sync();
-            return new Survivor(
-                    owner,
-                    before.incarnation(),
-                    new HardState(newTerm, NodeId.NONE),
-                    base != null ? index : before.firstIndex(),
-                    index,
-                    newTerm,
-                    snapshot,
-                    new MembershipAt(index, membership),
-                    Promised.NOTHING);
+        Storage log = stopped.log();
+        Survivor before = survivor(stopped);
+        if (newTerm < before.nextTerm()) {
+            throw new IllegalArgumentException("cannot use term " + newTerm + ": this node knows term "
+                    + (before.nextTerm() - 1) + ". Use " + before.nextTerm() + " or a higher term");
         }
+        SnapshotMeta snapshot = before.snapshot();
+        LogBase base = snapshot != null && !contains(log.recovered(), snapshot)
+                ? new LogBase(snapshot.index(), snapshot.term(), true)
+                : null;
+        long index = before.lastIndex() + 1;
+        log.write(new WriteBatch(
+                1,
+                new HardState(newTerm, NodeId.NONE),
+                base,
+                WriteBatch.KEEP_ALL,
+                List.of(Entry.membership(index, newTerm, membership)),
+                Promised.NOTHING,
+                WriteBatch.SalvageFate.DROP));
+        log.sync();
+        return new Survivor(
+                owner,
+                before.incarnation(),
+                new HardState(newTerm, NodeId.NONE),
+                base != null ? index : before.firstIndex(),
+                index,
+                newTerm,
+                snapshot,
+                new MembershipAt(index, membership),
+                Promised.NOTHING);
     }
 
-    private static Disk existing(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            throw new IOException(folder + " is not the folder of a node. Name the folder with which it was started");
-        }
-        return RealDisk.open(folder);
-    }
-
-    private static LogIdentity ownerOf(Disk disk) throws IOException {
-        if (!disk.list().contains(FileNames.IDENTITY)) {
-            throw new StorageRefusedException(
-                    disk.location(),
-                    "no file " + FileNames.IDENTITY,
-                    "the folder of a node that has run",
-                    "Name the folder with which the node was started.");
-        }
-        return LogIdentity.of(FolderIdentity.load(disk).owner());
-    }
-
-    private static Survivor survivor(SegmentedLog log) throws IOException {
-        LogIdentity owner = LogIdentity.of(log.folder().owner());
+    private static Survivor survivor(StoppedLog stopped) throws IOException {
+        LogIdentity owner = stopped.owner();
+        Storage log = stopped.log();
         LogState state = log.recovered();
         SnapshotMeta snapshot;
-        try (SnapshotFiles snapshots = SnapshotFiles.open(log, SnapshotOptions.DEFAULT)) {
+        try (SnapshotFiles snapshots =
+                SnapshotFiles.open(stopped.home(), SnapshotOptions.DEFAULT, SnapshotRecovery.Needed.ALWAYS)) {
             snapshots.requireReach();
             snapshot = snapshots.newest().orElse(null);
         }

@@ -8,11 +8,15 @@ import io.jangada.storage.disk.DiskLockedException;
 import io.jangada.storage.disk.RealDisk;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.SegmentHeader;
+import io.jangada.storage.inspect.GroupRecords;
 import io.jangada.storage.inspect.ReadOnlyDisk;
 import io.jangada.storage.inspect.SegmentInspection;
+import io.jangada.storage.recovery.RecoveredGroup;
 import io.jangada.storage.recovery.RecoveredLog;
+import io.jangada.storage.recovery.RecoveredSharedLog;
 import io.jangada.storage.recovery.Recovery;
 import io.jangada.storage.segment.ScannedRecord;
 import io.jangada.storage.segment.SegmentAllocator;
@@ -26,11 +30,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only view of the folder of a stopped node for administrators: its segments, records, snapshots and damage, and
  * the result of the next start.
+ *
+ * <p>For the folder {@code groups/<id>} of a stopped host, the segments are those of the shared log. The records, the
+ * snapshots and the result are those of the group.
  *
  * <p>Holds the lock of the folder, so the node cannot start before {@link #close}. Not thread-safe.
  */
@@ -38,8 +46,10 @@ public final class LogInspection implements Closeable {
     private final ReadOnlyDisk disk;
     private final Closeable lock;
     private final FolderIdentity folder;
+    private final @Nullable HostedFolder hosted;
 
-    private LogInspection(ReadOnlyDisk disk, Closeable lock, FolderIdentity folder) {
+    private LogInspection(ReadOnlyDisk disk, Closeable lock, FolderIdentity folder, @Nullable HostedFolder hosted) {
+        this.hosted = hosted;
         this.disk = disk;
         this.lock = lock;
         this.folder = folder;
@@ -126,7 +136,8 @@ public final class LogInspection implements Closeable {
 
     /** Opens this folder if it contains a log, or the folder {@code raft} in it. A server stores its log there. */
     public static LogInspection open(Path folder) throws IOException {
-        return open(RealDisk.open(logFolder(folder)));
+        HostedFolder hosted = HostedFolder.at(folder);
+        return open(RealDisk.open(hosted == null ? logFolder(folder) : hosted.log()), hosted);
     }
 
     /**
@@ -135,6 +146,10 @@ public final class LogInspection implements Closeable {
      * @throws StorageRefusedException if it is in use
      */
     public static LogInspection open(Disk disk) throws IOException {
+        return open(disk, null);
+    }
+
+    private static LogInspection open(Disk disk, @Nullable HostedFolder hosted) throws IOException {
         ReadOnlyDisk readOnly = new ReadOnlyDisk(disk);
         Closeable lock;
         try {
@@ -147,7 +162,15 @@ public final class LogInspection implements Closeable {
                     "Stop that process first.");
         }
         try {
-            return new LogInspection(readOnly, lock, FolderIdentity.load(readOnly));
+            FolderIdentity identity = FolderIdentity.load(readOnly);
+            if ((identity.kind() == FolderKind.SHARED) != (hosted != null)) {
+                throw new StorageRefusedException(
+                        disk.location(),
+                        identity.kind().description(),
+                        "the folder of a node or of a group",
+                        "For a group on a host, name its folder in the folder 'groups' of the host.");
+            }
+            return new LogInspection(readOnly, lock, identity, hosted);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -175,8 +198,19 @@ public final class LogInspection implements Closeable {
                 FolderIdentity.load(new ReadOnlyDisk(RealDisk.open(logFolder))).owner());
     }
 
+    /**
+     * Opens and closes the log of this folder, which makes the result of {@link #verdict} durable. Returns that log.
+     *
+     * @param folder as for {@link #open(Path)}
+     */
+    public static LogState repair(Path folder) throws IOException {
+        try (StoppedLog log = StoppedLog.open(HostedFolder.at(folder) == null ? logFolder(folder) : folder, false)) {
+            return log.log().recovered();
+        }
+    }
+
     public String location() {
-        return disk.location();
+        return hosted == null ? disk.location() : hosted.path().toString();
     }
 
     public LogIdentity owner() {
@@ -202,11 +236,12 @@ public final class LogInspection implements Closeable {
 
     private void inspect(Consumer<RecordLine> records, List<SegmentLine> lines) throws IOException {
         List<SegmentFile> found = SegmentFile.in(disk, folder);
+        Predicate<ScannedRecord> selected = hosted == null ? record -> true : new GroupRecords(hosted.group());
         for (int i = 0; i < found.size(); i++) {
             SegmentFile segment = found.get(i);
             SegmentHeader next = i + 1 < found.size() ? found.get(i + 1).header() : null;
-            Lines findings = new Lines(segment.name(), records, new ArrayList<>());
-            SegmentInspection inspection = new SegmentInspection(disk, segment, findings);
+            Lines findings = new Lines(segment.name(), selected, records, new ArrayList<>());
+            SegmentInspection inspection = new SegmentInspection(disk, folder.kind(), segment, findings);
             inspection.run(next == null ? Long.MAX_VALUE : next.firstSequence());
             lines.add(new SegmentLine(
                     segment.name(),
@@ -221,10 +256,13 @@ public final class LogInspection implements Closeable {
     }
 
     /** Converts the findings in one segment to lines. */
-    private record Lines(String file, Consumer<RecordLine> records, List<Hole> holes)
+    private record Lines(String file, Predicate<ScannedRecord> selected, Consumer<RecordLine> records, List<Hole> holes)
             implements SegmentInspection.Findings {
         @Override
         public void record(ScannedRecord record, String description) {
+            if (!selected.test(record)) {
+                return;
+            }
             RecordHeader header = record.header();
             records.accept(new RecordLine(
                     file,
@@ -258,6 +296,19 @@ public final class LogInspection implements Closeable {
 
     /** Reads all snapshots completely, and returns them in order, the oldest first. */
     public List<SnapshotLine> snapshots() throws IOException {
+        if (hosted == null) {
+            return snapshotsIn(disk, folder);
+        }
+        try {
+            FolderIdentity replica = new FolderIdentity(
+                    folder.owner(), recoverGroup(hosted).row().folderId());
+            return snapshotsIn(new ReadOnlyDisk(RealDisk.open(hosted.path())), replica);
+        } catch (CorruptLogException | StorageRefusedException e) {
+            return List.of(); // only the log can identify the snapshots; the verdict has the reason
+        }
+    }
+
+    private static List<SnapshotLine> snapshotsIn(Disk disk, FolderIdentity folder) throws IOException {
         List<SnapshotLine> lines = new ArrayList<>();
         for (String name : FileNames.snapshotsIn(disk.list())) {
             try {
@@ -278,16 +329,32 @@ public final class LogInspection implements Closeable {
 
     /** Returns the result of the next start. */
     public Verdict verdict() throws IOException {
-        LogOptions options = LogOptions.DEFAULT;
-        SpareSegments spares = new SpareSegments(disk, options.segmentBytes(), 0);
-        try (SegmentAllocator allocator =
-                new SegmentAllocator(disk, options.segmentBytes(), 0, spares, Runnable::run)) {
+        try (SegmentAllocator allocator = newAllocator()) {
+            if (hosted != null) {
+                return new Verdict(recoverGroup(hosted).state(), "");
+            }
             RecoveredLog recovered = new Recovery(disk, folder, allocator).run();
             recovered.segment().file().close();
             return new Verdict(recovered.state(), "");
         } catch (CorruptLogException | StorageRefusedException e) {
             return new Verdict(null, String.valueOf(e.getMessage()));
         }
+    }
+
+    private RecoveredGroup recoverGroup(HostedFolder of) throws IOException {
+        try (SegmentAllocator allocator = newAllocator()) {
+            RecoveredSharedLog recovered = new Recovery(disk, folder, allocator).runShared();
+            recovered.segment().file().close();
+            return recovered.groups().stream()
+                    .filter(group -> group.row().group().equals(of.group()))
+                    .findAny()
+                    .orElseThrow(of::notInLog);
+        }
+    }
+
+    private SegmentAllocator newAllocator() {
+        int segmentBytes = LogOptions.DEFAULT.segmentBytes();
+        return new SegmentAllocator(disk, segmentBytes, 0, new SpareSegments(disk, segmentBytes, 0), Runnable::run);
     }
 
     @Override

@@ -1,5 +1,14 @@
 package io.jangada.storage;
 
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.FolderKind;
+import io.jangada.storage.log.LogFiles;
+import io.jangada.storage.log.LogFolder;
+import io.jangada.storage.log.SpaceMonitor;
+import io.jangada.storage.segment.SegmentAllocator;
+import io.jangada.storage.segment.SpareSegments;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -76,6 +85,17 @@ public record LogOptions(
     public LogOptions deterministic(long folderId) {
         return new LogOptions(
                 segmentBytes, writeBufferBytes, spareSegments, () -> folderId, Runnable::run, reserveBytes);
+    }
+
+    /** Opens or initializes a locked folder for a log with these options. */
+    LogFiles openFolder(Disk disk, LogIdentity identity, FolderKind kind) throws IOException {
+        SpareSegments spares = new SpareSegments(disk, segmentBytes, spareSegments);
+        SegmentAllocator allocator =
+                new SegmentAllocator(disk, segmentBytes, SpaceMonitor.withMargin(reserveBytes), spares, preparer);
+        FolderIdentity folder = LogFolder.open(disk, identity.toOwner(), kind, folderIds, allocator);
+        LogFolder.makePrivate(disk);
+        spares.load();
+        return new LogFiles(disk, folder, spares, allocator, preparer, writeBufferBytes);
     }
 
     /** Starts a new thread for each task. Tasks are rare, and so no idle thread has to be stopped. */

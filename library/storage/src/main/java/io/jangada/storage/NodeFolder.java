@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * The data folder of a node that does not run: inspects it, creates it from a snapshot, and recovers its group from the
  * loss of a majority.
  *
- * <p>The folder is the one that the node has or gets as its directory. Each method opens and closes it.
+ * <p>The folder is the one that the node has or gets as its directory. For a group on a host, it is {@code groups/<id>}
+ * in the folder of the host, which must not run. Each method opens and closes it.
  */
 public final class NodeFolder {
     private final Path path;
@@ -48,7 +49,7 @@ public final class NodeFolder {
      * @throws StorageRefusedException if the folder is in use
      */
     public boolean hasState() throws IOException {
-        if (!Files.isRegularFile(path.resolve(FileNames.IDENTITY))) {
+        if (!Files.isRegularFile(path.resolve(FileNames.IDENTITY)) && HostedFolder.at(path) == null) {
             return false;
         }
         ForcedMembership.Survivor content = describe();

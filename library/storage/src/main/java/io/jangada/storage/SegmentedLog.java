@@ -8,16 +8,16 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.RealDisk;
 import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.FolderKind;
+import io.jangada.storage.index.LogIndex;
 import io.jangada.storage.log.LogFailure;
+import io.jangada.storage.log.LogFiles;
 import io.jangada.storage.log.LogFolder;
 import io.jangada.storage.log.LogReader;
 import io.jangada.storage.log.LogWriter;
 import io.jangada.storage.log.SpaceMonitor;
 import io.jangada.storage.recovery.RecoveredLog;
 import io.jangada.storage.recovery.Recovery;
-import io.jangada.storage.segment.SegmentAllocator;
-import io.jangada.storage.segment.SegmentRemover;
-import io.jangada.storage.segment.SpareSegments;
 import io.jangada.storage.snapshot.SnapshotDisk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -40,6 +40,7 @@ public final class SegmentedLog implements Storage {
     private final long recoveredCommitIndex;
     private final LogWriter writer;
     private final LogReader reader;
+    private final LogIndex index;
     private final SpaceMonitor space;
     private final LongSupplier random;
     private volatile boolean closed;
@@ -59,7 +60,8 @@ public final class SegmentedLog implements Storage {
         this.recovered = recovered.state();
         this.recoveredCommitIndex = recovered.checkpoint().commitIndex();
         this.writer = writer;
-        this.reader = new LogReader(disk, folder, recovered.index());
+        this.reader = new LogReader(disk, folder);
+        this.index = recovered.index();
         this.space = space;
         this.random = random;
     }
@@ -84,29 +86,30 @@ public final class SegmentedLog implements Storage {
      * @throws IOException if the disk fails
      */
     public static SegmentedLog open(Disk disk, LogIdentity identity, LogOptions options) throws IOException {
+        return open(disk, identity, FolderKind.NODE, options);
+    }
+
+    /**
+     * Opens the log in which a host lists its groups, as {@link #open(Disk, LogIdentity, LogOptions)} does. Marks the
+     * folder, so that a host without a {@link SharedLog} refuses it.
+     */
+    public static SegmentedLog openCatalog(Disk disk, LogIdentity identity, LogOptions options) throws IOException {
+        return open(disk, identity, FolderKind.CATALOG, options);
+    }
+
+    private static SegmentedLog open(Disk disk, LogIdentity identity, FolderKind kind, LogOptions options)
+            throws IOException {
         Closeable lock = LogFolder.lock(disk);
         try {
-            return open(disk, lock, identity, options);
+            LogFiles files = options.openFolder(disk, identity, kind);
+            RecoveredLog recovered = new Recovery(disk, files.folder(), files.allocator()).run();
+            LogWriter writer = new LogWriter(files, recovered);
+            SpaceMonitor space = new SpaceMonitor(disk, options.segmentBytes(), options.reserveBytes(), files.spares());
+            return new SegmentedLog(disk, lock, files.folder(), recovered, writer, space, options.folderIds());
         } catch (IOException | RuntimeException | Error e) {
             lock.close();
             throw e;
         }
-    }
-
-    private static SegmentedLog open(Disk disk, Closeable lock, LogIdentity identity, LogOptions options)
-            throws IOException {
-        int segmentBytes = options.segmentBytes();
-        SpareSegments spares = new SpareSegments(disk, segmentBytes, options.spareSegments());
-        SegmentAllocator allocator = new SegmentAllocator(
-                disk, segmentBytes, SpaceMonitor.withMargin(options.reserveBytes()), spares, options.preparer());
-        FolderIdentity folder = LogFolder.open(disk, identity.toOwner(), options.folderIds(), allocator);
-        LogFolder.makePrivate(disk);
-        spares.load();
-        RecoveredLog recovered = new Recovery(disk, folder, allocator).run();
-        SegmentRemover remover = new SegmentRemover(disk, options.preparer(), spares, recovered.otherSegments());
-        LogWriter writer = new LogWriter(disk, folder, recovered, allocator, remover, options.writeBufferBytes());
-        SpaceMonitor space = new SpaceMonitor(disk, segmentBytes, options.reserveBytes(), spares);
-        return new SegmentedLog(disk, lock, folder, recovered, writer, space, options.folderIds());
     }
 
     @Override
@@ -123,21 +126,13 @@ public final class SegmentedLog implements Storage {
         return folder.incarnation();
     }
 
-    /** Returns the disk on which the snapshots of this log are stored. */
-    Disk diskForSnapshots() {
-        return new SnapshotDisk(disk, space.reservedForLog(), failure);
+    SnapshotHome snapshotHome() {
+        Disk forSnapshots = new SnapshotDisk(disk, space.reservedForLog(), failure);
+        return new SnapshotHome(forSnapshots, folder, space, random, recovered.firstIndex() - 1);
     }
 
     FolderIdentity folder() {
         return folder;
-    }
-
-    LongSupplier random() {
-        return random;
-    }
-
-    SpaceMonitor spaceMonitor() {
-        return space;
     }
 
     @Override
@@ -192,7 +187,7 @@ public final class SegmentedLog implements Storage {
     @Override
     public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
         checkOpen();
-        return reader.read(fromIndex, toIndex, maxBytes);
+        return reader.read(index, fromIndex, toIndex, maxBytes);
     }
 
     private void checkOpen() throws IOException {

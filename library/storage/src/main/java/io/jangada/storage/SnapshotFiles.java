@@ -69,16 +69,16 @@ public final class SnapshotFiles implements SnapshotStore {
     private volatile boolean closed;
 
     private SnapshotFiles(
-            SegmentedLog log,
+            SnapshotHome home,
             SnapshotOptions options,
             SnapshotRecovery recovery,
             SnapshotCatalog catalog,
             PartStore parts)
             throws IOException {
-        this.disk = log.diskForSnapshots();
-        this.space = log.spaceMonitor();
-        this.folder = log.folder();
-        this.random = log.random();
+        this.disk = home.disk();
+        this.space = home.space();
+        this.folder = home.folder();
+        this.random = home.random();
         this.options = options;
         this.catalog = catalog;
         this.parts = parts;
@@ -112,13 +112,21 @@ public final class SnapshotFiles implements SnapshotStore {
         return open(log, options, new SnapshotRecovery.Needed(lastApplied, SMALL_BYTES));
     }
 
+    /** Opens the snapshots in the folder of a group, as {@link #open(SegmentedLog, SnapshotOptions, long)} does. */
+    public static SnapshotFiles open(SharedLogView log, SnapshotOptions options, long lastApplied) throws IOException {
+        return open(log.snapshotHome(), options, new SnapshotRecovery.Needed(lastApplied, SMALL_BYTES));
+    }
+
     static SnapshotFiles open(SegmentedLog log, SnapshotOptions options, SnapshotRecovery.Needed needed)
             throws IOException {
-        Disk disk = log.diskForSnapshots();
-        SnapshotRecovery recovery =
-                new SnapshotRecovery(disk, log.folder(), log.recovered().firstIndex() - 1, needed);
+        return open(log.snapshotHome(), options, needed);
+    }
+
+    static SnapshotFiles open(SnapshotHome home, SnapshotOptions options, SnapshotRecovery.Needed needed)
+            throws IOException {
+        SnapshotRecovery recovery = new SnapshotRecovery(home.disk(), home.folder(), home.logBase(), needed);
         SnapshotCatalog catalog = recovery.run();
-        return new SnapshotFiles(log, options, recovery, catalog, new PartStore(disk, catalog));
+        return new SnapshotFiles(home, options, recovery, catalog, new PartStore(home.disk(), catalog));
     }
 
     /**

@@ -7,8 +7,6 @@ import io.jangada.storage.LogInspection;
 import io.jangada.storage.LogInspection.SegmentLine;
 import io.jangada.storage.LogInspection.SnapshotLine;
 import io.jangada.storage.LogInspection.Verdict;
-import io.jangada.storage.LogOptions;
-import io.jangada.storage.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -134,11 +132,8 @@ final class LogCommand extends CommandGroup {
     /** Opening a log repairs it. */
     private void repair(Path folder) {
         try {
-            Path log = LogInspection.logFolder(folder);
-            try (SegmentedLog repaired = SegmentedLog.open(log, LogInspection.ownerOf(log), LogOptions.DEFAULT)) {
-                out().println("Done: the log ends with entry "
-                        + repaired.recovered().lastIndex() + ".");
-            }
+            out().println("Done: the log ends with entry "
+                    + LogInspection.repair(folder).lastIndex() + ".");
         } catch (IOException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }

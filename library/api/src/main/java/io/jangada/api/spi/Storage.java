@@ -44,6 +44,15 @@ public interface Storage extends AutoCloseable {
     void sync() throws IOException;
 
     /**
+     * Returns whether this storage is a view of a log that the groups of a host share, so that one {@link #sync} makes
+     * the writes of all views durable. The host then uses one thread for these groups: it writes the batches of all of
+     * them before it syncs each one. Storage that wraps another forwards the call.
+     */
+    default boolean sharesSync() {
+        return false;
+    }
+
+    /**
      * Appends a checkpoint. It is durable only after the next {@link #sync}, and records two things:
      *
      * <ul>

@@ -57,12 +57,19 @@ final class Checkpoints {
         planned = true;
     }
 
-    /** Writes and syncs the planned checkpoint if it is due. Called in steps without batches. */
-    void whileIdle(long committed, long nowNanos) throws IOException {
-        if (planned && nowNanos - dueNanos >= 0) {
-            writeAndSync(committed, nowNanos);
-            planned = false;
+    /**
+     * Writes the planned checkpoint if it is due. Returns whether a sync is needed. Called in steps without batches.
+     */
+    boolean writeIfDue(long committed, long nowNanos) throws IOException {
+        if (!planned || nowNanos - dueNanos < 0) {
+            return false;
         }
+        planned = false;
+        return write(committed, nowNanos);
+    }
+
+    /** Plans a checkpoint if the commit index has changed. Called at the end of a step without batches. */
+    void planIfOutdated() {
         if (!planned && commitIndex > writtenIndex) {
             plan();
         }

@@ -11,6 +11,7 @@ import io.jangada.node.Worker;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.WriteTimer;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.WorkerRunner;
 import java.io.IOException;
 import java.util.Queue;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
@@ -40,7 +41,12 @@ public final class Journal implements Worker {
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(1024);
     private volatile Runnable signal = () -> {};
     private volatile @Nullable Runnable whenSpaceIsLow;
+    private volatile @Nullable WorkerRunner sharedRunner;
     private boolean failed;
+    /** The last batch that the current step has written, or 0. */
+    private long lastWritten;
+
+    private boolean needsSync;
     private StorageSpace space = StorageSpace.UNLIMITED;
     private boolean measured;
     private long measuredAtNanos;
@@ -59,6 +65,18 @@ public final class Journal implements Worker {
      */
     public void measureOnRequest(Runnable whenLow) {
         whenSpaceIsLow = whenLow;
+    }
+
+    /** Leaves the steps to the journal of the host, if the storage shares its syncs. Call it before the start. */
+    public void joinIfShared(SharedJournal host) {
+        if (storage.sharesSync()) {
+            sharedRunner = host.runnerFor(this);
+        }
+    }
+
+    /** Returns the runner of the host's journal, or null if this journal needs its own. */
+    public @Nullable WorkerRunner sharedRunner() {
+        return sharedRunner;
     }
 
     /** Makes the worker run a step. Thread-safe. */
@@ -101,37 +119,69 @@ public final class Journal implements Worker {
 
     @Override
     public long runOnce(long nowNanos) {
+        WorkerRunner shared = sharedRunner;
+        if (shared != null) {
+            // Only a simulator calls this then.
+            shared.start();
+            return Long.MAX_VALUE;
+        }
+        writeQueued(nowNanos);
+        return syncWritten(nowNanos);
+    }
+
+    /** Runs the first half of a step: writes the queued batches, or a checkpoint. */
+    void writeQueued(long nowNanos) {
         if (failed) {
             queue.clear();
-            return Long.MAX_VALUE;
+            return;
         }
         try {
             long committed = checkpoints.commitIndex();
-            long last = 0;
+            lastWritten = 0;
             for (WriteBatch batch = queue.poll(); batch != null; batch = queue.poll()) {
                 timer.writing(batch);
                 storage.write(batch);
-                last = batch.sequence();
+                lastWritten = batch.sequence();
             }
-            if (last > 0) {
+            if (lastWritten > 0) {
                 checkpoints.beforeSync(committed, nowNanos);
                 timer.syncing();
+            }
+            needsSync = lastWritten > 0 || checkpoints.writeIfDue(committed, nowNanos);
+        } catch (IOException | RuntimeException | Error e) {
+            fail(e);
+        }
+    }
+
+    /** Runs the second half of a step, and returns the time of the next step. */
+    long syncWritten(long nowNanos) {
+        if (failed) {
+            return Long.MAX_VALUE;
+        }
+        try {
+            if (needsSync) {
                 storage.sync();
+            }
+            if (lastWritten > 0) {
                 timer.synced();
-                inbox.persisted(last);
+                inbox.persisted(lastWritten);
                 checkpoints.plan();
             } else {
-                checkpoints.whileIdle(committed, nowNanos);
+                checkpoints.planIfOutdated();
             }
             return Math.min(measureSpace(nowNanos), checkpoints.deadlineNanos());
         } catch (IOException | RuntimeException | Error e) {
-            failed = true;
-            inbox.failed(
-                    "the log could not be written, so this node acknowledges nothing more. Check the disk, then restart"
-                            + " the node",
-                    e);
+            fail(e);
             return Long.MAX_VALUE;
         }
+    }
+
+    private void fail(Throwable cause) {
+        failed = true;
+        inbox.failed(
+                "the log could not be written, so this node acknowledges nothing more. Check the disk, then restart"
+                        + " the node",
+                cause);
     }
 
     /** Returns the time of the next measurement. A storage without limits is measured only once. */

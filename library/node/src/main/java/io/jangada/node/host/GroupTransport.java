@@ -44,6 +44,7 @@ public final class GroupTransport implements Transport {
     /** Returns the timers for the event loop of this group. */
     public LoopTimers timersFor(Raft raft, Inbox<?> inbox, Journal journal, LoopReports reports, LoopMeter meter) {
         journal.measureOnRequest(groups::spaceIsLow);
+        journal.joinIfShared(groups.journal());
         HostedLoop hosted = new HostedLoop(raft, contacts, inbox, journal, reports, meter);
         groups.add(id, hosted);
         contacts.publish(raft.status());

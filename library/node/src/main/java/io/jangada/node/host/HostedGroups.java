@@ -3,6 +3,7 @@ package io.jangada.node.host;
 import io.jangada.api.GroupId;
 import io.jangada.core.message.GroupRow;
 import io.jangada.node.Worker;
+import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class HostedGroups implements Worker {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     private final HostMemory memory = new HostMemory();
+    private final SharedJournal journal = new SharedJournal();
     private volatile long nextNanos;
     private long passes;
 
@@ -36,6 +38,11 @@ public final class HostedGroups implements Worker {
     /** Returns the number of groups that run no timers. */
     public int idleGroups() {
         return (int) loops.values().stream().filter(HostedLoop::isIdle).count();
+    }
+
+    /** Returns the journal of the groups that share a log. */
+    public SharedJournal journal() {
+        return journal;
     }
 
     void add(GroupId group, HostedLoop loop) {

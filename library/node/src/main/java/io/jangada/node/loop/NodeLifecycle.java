@@ -116,7 +116,10 @@ public final class NodeLifecycle<R> {
         applier.calls().clearInterrupts();
         loop.watchCalls(new CallWatchdog(self, applier, callbacks, appendListeners, clock.nanoTime()));
         Map<Worker, WorkerRunner> created = new LinkedHashMap<>();
-        workers().forEach(worker -> created.put(worker, runnerFor.apply(worker)));
+        for (Worker worker : workers()) {
+            WorkerRunner shared = worker == journal ? journal.sharedRunner() : null;
+            created.put(worker, shared != null ? shared : runnerFor.apply(worker));
+        }
         runners = created;
         created.values().forEach(WorkerRunner::start);
     }

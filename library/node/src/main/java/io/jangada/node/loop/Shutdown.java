@@ -12,6 +12,7 @@ import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.WorkerRunner;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -74,6 +75,7 @@ final class Shutdown<R> {
         snapshots.abandon();
         runners.values().forEach(WorkerRunner::stop);
         if (runners.isEmpty()) {
+            Optional.ofNullable(journal.sharedRunner()).ifPresent(WorkerRunner::stop);
             loop.closed();
         }
         runners.forEach(this::await);

@@ -116,19 +116,7 @@ final class PooledRunner implements WorkerRunner {
 
     @Override
     public synchronized boolean awaitEnd(long nanos) {
-        long untilNanos = System.nanoTime() + nanos;
-        boolean interrupted = false;
-        for (long left = nanos; running != null && left > 0; left = untilNanos - System.nanoTime()) {
-            try {
-                TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, 1_000_000));
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        return running == null;
+        return Monitors.await(this, () -> running == null, nanos);
     }
 
     @Override

@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  *
  * @param needsRepair whether one of the two copies was damaged when the file was read
  */
-public record FolderIdentity(FolderOwner owner, long folderId, boolean needsRepair) {
+public record FolderIdentity(FolderOwner owner, long folderId, FolderKind kind, boolean needsRepair) {
     /** The version of the log format. */
     public static final int VERSION = 3;
 
@@ -32,7 +32,7 @@ public record FolderIdentity(FolderOwner owner, long folderId, boolean needsRepa
     private static final int CHECKSUM_AT = 36;
 
     public FolderIdentity(FolderOwner owner, long folderId) {
-        this(owner, folderId, false);
+        this(owner, folderId, FolderKind.NODE, false);
     }
 
     /** Returns the incarnation of the node, by which the group detects a lost folder. Never 0. */
@@ -57,7 +57,7 @@ public record FolderIdentity(FolderOwner owner, long folderId, boolean needsRepa
     public void stage(Disk disk) throws IOException {
         ByteBuffer bytes = disk.allocate(COPY_AT + BYTES);
         for (int at : new int[] {0, COPY_AT}) {
-            bytes.putLong(at, MAGIC).putInt(at + 8, VERSION);
+            bytes.putLong(at, MAGIC).putInt(at + 8, kind.version());
             bytes.putLong(at + 12, owner.cluster().value())
                     .putLong(at + 20, owner.node().value())
                     .putLong(at + 28, folderId);
@@ -90,22 +90,25 @@ public record FolderIdentity(FolderOwner owner, long folderId, boolean needsRepa
                     disk.location(), FileNames.IDENTITY, 0, defect + "; second copy: " + copyDefect);
         }
         int at = defect.isEmpty() ? 0 : COPY_AT;
-        requireVersion(disk, bytes.getInt(at + 8));
+        FolderKind kind = kindOf(disk, bytes.getInt(at + 8));
         FolderOwner owner = new FolderOwner(new ClusterId(bytes.getLong(at + 12)), new NodeId(bytes.getLong(at + 20)));
         boolean needsRepair = !defect.isEmpty() || !copyDefect.isEmpty();
-        return new FolderIdentity(owner, bytes.getLong(at + 28), needsRepair);
+        return new FolderIdentity(owner, bytes.getLong(at + 28), kind, needsRepair);
     }
 
-    private static void requireVersion(Disk disk, int version) throws StorageRefusedException {
-        if (version != VERSION) {
-            throw new StorageRefusedException(
-                    disk.location(),
-                    "log format version " + version,
-                    "version " + VERSION,
-                    version > VERSION
-                            ? "A newer release wrote it. Run that newer release, or give this node another folder."
-                            : "No release supports it. Give this node another folder.");
+    private static FolderKind kindOf(Disk disk, int version) throws StorageRefusedException {
+        for (FolderKind kind : FolderKind.values()) {
+            if (kind.version() == version) {
+                return kind;
+            }
         }
+        throw new StorageRefusedException(
+                disk.location(),
+                "log format version " + version,
+                "version " + VERSION,
+                version > VERSION
+                        ? "A newer release wrote it. Run that newer release, or give this node another folder."
+                        : "No release supports it. Give this node another folder.");
     }
 
     /** Returns what is wrong with the copy at this offset, or an empty string. */

@@ -34,6 +34,11 @@ public record RecordBody(
     private static final int BASE_BYTES = 16;
     private static final int TRUNCATION_BYTES = 8;
 
+    /** Returns a body that only has these entries. */
+    public static RecordBody of(List<Entry> entries) {
+        return new RecordBody(null, null, WriteBatch.KEEP_ALL, null, entries, SalvageFate.KEEP);
+    }
+
     private int flags() {
         return (hardState != null ? RecordHeader.HARD_STATE : 0)
                 | (base != null ? RecordHeader.BASE : 0)
@@ -72,7 +77,11 @@ public record RecordBody(
     }
 
     private static int baseAt(int flags) {
-        return (flags & RecordHeader.HARD_STATE) != 0 ? HARD_STATE_BYTES : 0;
+        return hardStateAt(flags) + ((flags & RecordHeader.HARD_STATE) != 0 ? HARD_STATE_BYTES : 0);
+    }
+
+    private static int hardStateAt(int flags) {
+        return (flags & RecordHeader.GROUP) != 0 ? GroupPrefix.BYTES : 0;
     }
 
     /** Writes the body to the target. */
@@ -97,6 +106,21 @@ public record RecordBody(
 
     public RecordBody withPromised(Promised newPromised) {
         return new RecordBody(hardState, base, truncateAfter, newPromised, entries, salvage);
+    }
+
+    /**
+     * Pads the record at this position of the target, whose body ends at the current position. Returns its header.
+     *
+     * @param stateFlags see {@link #header}
+     */
+    public RecordHeader finish(
+            ByteBuffer target, int at, long sequence, long durable, LogSummary after, int stateFlags) {
+        int bodyAt = at + RecordHeader.BYTES;
+        int length = target.position() - bodyAt;
+        while (target.position() % RecordHeader.ALIGNMENT != 0) {
+            target.put((byte) 0);
+        }
+        return header(length, Checksum.of(target, bodyAt, length), sequence, durable, after, stateFlags);
     }
 
     /**
@@ -130,7 +154,8 @@ public record RecordBody(
         if ((flags & RecordHeader.HARD_STATE) == 0) {
             return null;
         }
-        return new HardState(body.getLong(0), new NodeId(body.getLong(8)));
+        int at = hardStateAt(flags);
+        return new HardState(body.getLong(at), new NodeId(body.getLong(at + 8)));
     }
 
     /**

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param bodyLength in bytes, without the padding to a multiple of 8
  * @param sequence increases by one with each record of the log, from 1; in a mark, the number of the last record; in a
  *     segment end, the number of the next record
- * @param durable the offset up to which the segment was synced before this record was written
+ * @param durable the offset up to which the segment was synced before this record was written; in a record of a shared
+ *     log, the sequence number of the last synced record
  * @param firstIndex the first entry in the body, 0 if there is none; in a mark, the offset at which the records end; in
  *     a checkpoint, a committed entry or 0
  * @param term the term of all entries in the body, 0 if there are none; in a checkpoint, that of its entry
@@ -64,6 +65,13 @@ public record RecordHeader(
      */
     public static final int UNSYNCED_TRUNCATION = 1024;
 
+    /** Only in a shared log: the record belongs to one group, and its body starts with a {@link GroupPrefix}. */
+    public static final int GROUP = 2048;
+    /** Together with {@link #GROUP}: the entries are copies of entries that the group already has. */
+    public static final int MOVED = 4096;
+    /** Only in a shared log: the record is a {@link GroupTable}. */
+    public static final int TABLE = 8192;
+
     /** The first four bytes of each header: "JREC". */
     public static final int MAGIC = 0x4a524543;
 
@@ -91,6 +99,12 @@ public record RecordHeader(
     public RecordHeader withCommitted(long entryIndex, long entryTerm) {
         return new RecordHeader(
                 bodyLength, bodyChecksum, sequence, durable, entryIndex, entryTerm, count, flags, after);
+    }
+
+    /** Returns this header with another sequence number and another limit of the durable records. */
+    public RecordHeader renumbered(long newSequence, long newDurable) {
+        return new RecordHeader(
+                bodyLength, bodyChecksum, newSequence, newDurable, firstIndex, term, count, flags, after);
     }
 
     public boolean has(int flag) {

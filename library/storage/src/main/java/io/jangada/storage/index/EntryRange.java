@@ -4,6 +4,7 @@ import io.jangada.core.model.TermStart;
 import io.jangada.storage.format.LogSummary;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive entries of a log without a gap: their terms and their locations on disk. Not thread-safe.
@@ -11,9 +12,12 @@ import java.util.List;
  * <p>Updates the fingerprint of the terms with each change. So the cost of a record header does not depend on the
  * number of terms in the log.
  */
-public final class EntryRange {
+final class EntryRange {
     private final List<Extent> extents = new ArrayList<>();
     private final List<TermStart> terms = new ArrayList<>();
+    /** True if the records of other groups lie between those of this range. */
+    private final boolean shared;
+
     private long baseIndex;
     private long baseTerm;
     private long lastIndex;
@@ -22,7 +26,8 @@ public final class EntryRange {
     private boolean interrupted;
 
     /** Creates an empty range after the entry with this index and term. */
-    EntryRange(long baseIndex, long baseTerm) {
+    EntryRange(long baseIndex, long baseTerm, boolean shared) {
+        this.shared = shared;
         reset(baseIndex, baseTerm);
     }
 
@@ -36,11 +41,11 @@ public final class EntryRange {
         return baseTerm;
     }
 
-    public long firstIndex() {
+    long firstIndex() {
         return baseIndex + 1;
     }
 
-    public long lastIndex() {
+    long lastIndex() {
         return lastIndex;
     }
 
@@ -66,7 +71,7 @@ public final class EntryRange {
         return fingerprint;
     }
 
-    public List<TermStart> terms() {
+    List<TermStart> terms() {
         return terms;
     }
 
@@ -91,18 +96,60 @@ public final class EntryRange {
         return first;
     }
 
-    /** Appends the entries of the record at this offset. */
-    void append(long segment, long position, long term, int count) {
+    /** Returns an estimate of the disk space that the entries need. */
+    long liveBytes() {
+        long bytes = 0;
+        for (Extent extent : extents) {
+            bytes += extent.liveBytes();
+        }
+        return bytes;
+    }
+
+    /** Returns the first extent in this segment that has entries after this index, or null. */
+    @Nullable
+    Extent firstExtentIn(long segment, long after) {
+        for (Extent extent : extents) {
+            if (extent.segment() == segment && extent.lastIndex() > after) {
+                return extent;
+            }
+        }
+        return null;
+    }
+
+    /** Sets a new location for the first entries of an extent of a shared log. */
+    void move(long first, int count, RecordPlace place) {
+        int at = numberOfExtent(first);
+        Extent source = extents.get(at);
+        long last = first + count - 1;
+        if (source.firstIndex() != first || source.lastIndex() < last) {
+            throw new IllegalStateException("entries " + first + ".." + last + " are not the start of an extent");
+        }
+        if (source.lastIndex() == last) {
+            extents.remove(at);
+        } else {
+            source.removeBefore(last + 1);
+        }
+        if (at > 0 && extents.get(at - 1).segment() == place.segment()) {
+            extents.get(at - 1).append(place, count, true);
+        } else {
+            Extent target = new Extent(place.segment(), first);
+            target.append(place, count, true);
+            extents.add(at, target);
+        }
+    }
+
+    /** Appends the entries of a record. */
+    void append(RecordPlace place, long term, int count) {
         if (terms.isEmpty() || lastTerm() != term) {
             add(new TermStart(lastIndex + 1, term));
         }
         Extent last = extents.isEmpty() ? null : extents.get(extents.size() - 1);
-        if (last == null || last.segment() != segment || interrupted) {
-            last = new Extent(segment, lastIndex + 1);
+        if (last == null || last.segment() != place.segment() || (interrupted && !shared)) {
+            last = new Extent(place.segment(), lastIndex + 1);
             extents.add(last);
             interrupted = false;
         }
-        last.append(position, count);
+        last.append(place, count, shared);
         lastIndex += count;
     }
 
@@ -166,7 +213,7 @@ public final class EntryRange {
 
     /** Returns a copy of the entries after this index, which must be in the range or be the base. */
     EntryRange copyAfter(long index) {
-        EntryRange rest = new EntryRange(baseIndex, baseTerm);
+        EntryRange rest = new EntryRange(baseIndex, baseTerm, shared);
         extents.forEach(extent -> rest.extents.add(extent.copy()));
         terms.forEach(rest::add);
         rest.lastIndex = lastIndex;
@@ -198,6 +245,10 @@ public final class EntryRange {
 
     /** Returns the extent with this entry, which must be in the range. */
     Extent extentOf(long index) {
+        return extents.get(numberOfExtent(index));
+    }
+
+    private int numberOfExtent(long index) {
         int low = 0;
         int high = extents.size() - 1;
         while (low < high) {
@@ -208,6 +259,6 @@ public final class EntryRange {
                 high = middle - 1;
             }
         }
-        return extents.get(low);
+        return low;
     }
 }

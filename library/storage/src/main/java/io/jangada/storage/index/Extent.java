@@ -6,7 +6,7 @@ import java.util.Arrays;
  * Consecutive entries whose records follow each other in one segment.
  *
  * <p>Keeps one offset for each {@link #SPACING_BYTES} of log instead of one for each entry: 8 bytes of memory for 4 KiB
- * on disk.
+ * on disk. In a shared log, the records of other groups lie between those of an extent, so it keeps each offset.
  */
 final class Extent {
     private static final int SPACING_BYTES = 4 << 10;
@@ -18,6 +18,10 @@ final class Extent {
     private long firstIndex;
 
     private long lastIndex;
+    /** The length and the number of entries of all records that were appended. */
+    private long recordBytes;
+
+    private long recordEntries;
     private int points;
     private int[] deltas = new int[4];
     private int[] positions = new int[4];
@@ -33,6 +37,8 @@ final class Extent {
         Extent copy = new Extent(segment, origin);
         copy.firstIndex = firstIndex;
         copy.lastIndex = lastIndex;
+        copy.recordBytes = recordBytes;
+        copy.recordEntries = recordEntries;
         copy.points = points;
         copy.deltas = deltas.clone();
         copy.positions = positions.clone();
@@ -51,9 +57,17 @@ final class Extent {
         return lastIndex;
     }
 
-    /** Appends the entries of the record at this offset. */
-    void append(long position, int count) {
-        if (points == 0 || position - positions[points - 1] >= SPACING_BYTES) {
+    /** Returns an estimate of the disk space that the remaining entries need. */
+    long liveBytes() {
+        return recordBytes * (lastIndex - firstIndex + 1) / recordEntries;
+    }
+
+    /** Appends the entries of a record. */
+    void append(RecordPlace place, int count, boolean shared) {
+        long position = place.position();
+        recordBytes += place.bytes();
+        recordEntries += count;
+        if (shared || points == 0 || position - positions[points - 1] >= SPACING_BYTES) {
             if (points == deltas.length) {
                 deltas = Arrays.copyOf(deltas, points * 2);
                 positions = Arrays.copyOf(positions, points * 2);
@@ -83,7 +97,17 @@ final class Extent {
      * them.
      */
     long positionBefore(long index) {
+        return positions[pointBefore(index)];
+    }
+
+    /** Returns the last entry before the next offset that is kept. In a shared log, that is the end of the record. */
+    long lastIndexAtPositionOf(long index) {
+        int next = pointBefore(index) + 1;
+        return next < points ? origin + deltas[next] - 1 : lastIndex;
+    }
+
+    private int pointBefore(long index) {
         int found = Arrays.binarySearch(deltas, 0, points, Math.toIntExact(index - origin));
-        return positions[found >= 0 ? found : -found - 2];
+        return found >= 0 ? found : -found - 2;
     }
 }

@@ -2,11 +2,17 @@ package io.jangada.storage.index;
 
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.Promised;
+import io.jangada.core.model.Salvage;
 import io.jangada.core.model.TermStart;
 import io.jangada.storage.format.LogSummary;
 import io.jangada.storage.format.TruncationSummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +37,20 @@ public final class LogIndex {
      */
     public record Location(long generation, List<Entry> entries, long segment, long position, long lastIndex) {}
 
-    private final EntryRange log = new EntryRange(0, 0);
+    /** Consecutive entries in one segment. */
+    public record Span(long firstIndex, long lastIndex) {}
+
+    private final boolean shared;
+    private final EntryRange log;
     private final List<EntryRange> afterGaps = new ArrayList<>();
     private final UnwrittenEntries unwritten = new UnwrittenEntries();
     private long generation;
+
+    /** Creates an empty index. In a shared log, the records of other groups lie between those of this one. */
+    public LogIndex(boolean shared) {
+        this.shared = shared;
+        this.log = new EntryRange(0, 0, shared);
+    }
 
     public synchronized long lastIndex() {
         return log.lastIndex();
@@ -73,8 +89,71 @@ public final class LogIndex {
         return first;
     }
 
-    public synchronized List<TermStart> terms() {
-        return List.copyOf(log.terms());
+    /** Returns an estimate of the disk space that all entries need. */
+    public synchronized long liveBytes() {
+        return log.liveBytes()
+                + afterGaps.stream().mapToLong(EntryRange::liveBytes).sum();
+    }
+
+    /** Returns the first entries after this index that are in this segment, or null if there are none. */
+    public synchronized @Nullable Span firstSpanIn(long segment, long after) {
+        Extent extent = log.firstExtentIn(segment, after);
+        for (int i = 0; extent == null && i < afterGaps.size(); i++) {
+            extent = afterGaps.get(i).firstExtentIn(segment, after);
+        }
+        return extent == null ? null : new Span(Math.max(after + 1, extent.firstIndex()), extent.lastIndex());
+    }
+
+    /** Returns the first entry from this index on, also after a gap, or {@link Long#MAX_VALUE}. */
+    public synchronized long firstEntryFrom(long index) {
+        return Stream.concat(Stream.of(log), afterGaps.stream())
+                .filter(range -> !range.isEmpty() && range.lastIndex() >= index)
+                .mapToLong(range -> Math.max(index, range.firstIndex()))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Sets a new location, which must be written, for the first entries of a {@link Span}. */
+    public synchronized void move(long first, int count, RecordPlace place) {
+        EntryRange afterGap = rangeAfterGapWith(first);
+        (afterGap != null ? afterGap : log).move(first, count, place);
+    }
+
+    /** Replaces these entries by a gap. They must be consecutive entries of the log, or be after a gap. */
+    public synchronized void lose(long first, long last) {
+        endAt(first - 1);
+        removeAfterGap(first, last);
+    }
+
+    /**
+     * Returns the log as the protocol sees it.
+     *
+     * @param memberships the membership entries by index; those outside the log and its ranges are ignored
+     */
+    public synchronized LogState state(
+            HardState hardState, NavigableMap<Long, MembershipAt> memberships, Promised promised) {
+        return new LogState(
+                hardState,
+                log.firstIndex(),
+                log.lastIndex(),
+                log.baseTerm(),
+                log.terms(),
+                membershipsOf(log, memberships),
+                promised,
+                salvage(memberships));
+    }
+
+    /** Returns the intact entries after each gap. */
+    public synchronized List<Salvage> salvage(NavigableMap<Long, MembershipAt> memberships) {
+        return afterGaps.stream()
+                .map(range -> new Salvage(
+                        range.firstIndex(), range.lastIndex(), range.terms(), membershipsOf(range, memberships)))
+                .toList();
+    }
+
+    private static List<MembershipAt> membershipsOf(EntryRange range, NavigableMap<Long, MembershipAt> all) {
+        return List.copyOf(
+                all.subMap(range.baseIndex(), false, range.lastIndex(), true).values());
     }
 
     /** Returns the summary of the log without the entries after gaps. */
@@ -145,14 +224,9 @@ public final class LogIndex {
         return afterGaps.isEmpty() ? Long.MAX_VALUE : afterGaps.get(0).firstIndex();
     }
 
-    /** Returns the ranges of intact entries after gaps. The index must not change while the caller uses them. */
-    public synchronized List<EntryRange> rangesAfterGaps() {
-        return List.copyOf(afterGaps);
-    }
-
     /** Appends the entries of the record at this location. */
-    public synchronized void append(long segment, long position, long term, int count) {
-        log.append(segment, position, term, count);
+    public synchronized void append(RecordPlace place, long term, int count) {
+        log.append(place, term, count);
         removeAfterGapUpTo(log.lastIndex());
     }
 
@@ -160,14 +234,14 @@ public final class LogIndex {
      * Adds the entries of the record at this location after a gap. They replace known entries with the same indexes;
      * later entries remain.
      */
-    public synchronized void appendAfterGap(long segment, long position, long firstIndex, long term, int count) {
+    public synchronized void appendAfterGap(RecordPlace place, long firstIndex, long term, int count) {
         int at = removeAfterGap(firstIndex, firstIndex + count - 1);
         EntryRange before = at == 0 ? null : afterGaps.get(at - 1);
         if (before == null || before.lastIndex() != firstIndex - 1) {
-            before = new EntryRange(firstIndex - 1, 0);
+            before = new EntryRange(firstIndex - 1, 0, shared);
             afterGaps.add(at, before);
         }
-        before.append(segment, position, term, count);
+        before.append(place, term, count);
     }
 
     /** Removes these entries from the ranges after gaps, and returns the number of ranges before them. */
@@ -192,8 +266,8 @@ public final class LogIndex {
     }
 
     /** Appends entries that exist only in memory, and will be written to this location. The list must not change. */
-    public synchronized void appendUnwritten(long segment, long position, List<Entry> entries) {
-        append(segment, position, entries.get(0).term(), entries.size());
+    public synchronized void appendUnwritten(RecordPlace place, List<Entry> entries) {
+        append(place, entries.get(0).term(), entries.size());
         unwritten.add(entries);
     }
 
@@ -374,7 +448,7 @@ public final class LogIndex {
             return new Location(generation, unwritten.from(index, maxEntries), 0, 0, 0);
         }
         Extent extent = range.extentOf(index);
-        long last = Math.min(extent.lastIndex(), firstUnwritten - 1);
+        long last = Math.min(shared ? extent.lastIndexAtPositionOf(index) : extent.lastIndex(), firstUnwritten - 1);
         return new Location(generation, List.of(), extent.segment(), extent.positionBefore(index), last);
     }
 

@@ -8,23 +8,28 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A disk that ignores all changes. So the code that recovers a log can analyze a folder without modifying it. Written
  * data cannot be read back.
  */
 public final class ReadOnlyDisk extends ForwardingDisk {
+    private final Set<String> created = ConcurrentHashMap.newKeySet();
+
     public ReadOnlyDisk(Disk disk) {
         super(disk);
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new ReadOnlyFile(super.open(name));
+        return created.contains(name) ? new EmptyFile() : new ReadOnlyFile(super.open(name));
     }
 
     @Override
     public DiskFile create(String name) {
+        created.add(name);
         return new EmptyFile();
     }
 

@@ -9,6 +9,7 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
+import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.SegmentHeader;
@@ -26,6 +27,7 @@ public final class SegmentInspection {
 
     private final Disk disk;
     private final SegmentFile segment;
+    private final FolderKind kind;
     private final Findings findings;
     private long records;
     private long firstSequence;
@@ -50,7 +52,8 @@ public final class SegmentInspection {
         void damage(long offset, long bytes, String problem, long sequence);
     }
 
-    public SegmentInspection(Disk disk, SegmentFile segment, Findings findings) {
+    public SegmentInspection(Disk disk, FolderKind kind, SegmentFile segment, Findings findings) {
+        this.kind = kind;
         this.disk = disk;
         this.segment = segment;
         this.findings = findings;
@@ -67,8 +70,9 @@ public final class SegmentInspection {
     public void run(long limit) throws IOException {
         int windowBytes = (int) Math.min(WINDOW_BYTES, Math.max(Blocks.BYTES, segment.end()));
         try (DiskFile file = disk.open(segment.name())) {
-            SegmentScanner scanner =
-                    new SegmentScanner(disk, file, segment.segmentId(), segment.end(), disk.allocate(windowBytes));
+            SegmentScanner scanner = new SegmentScanner(
+                            disk, file, segment.segmentId(), segment.end(), disk.allocate(windowBytes))
+                    .of(kind);
             boolean more = true;
             while (more) {
                 more = step(scanner, limit);
@@ -96,7 +100,11 @@ public final class SegmentInspection {
                 found += header.size();
                 scanner.from(Math.min(found, segment.end()));
             }
-            findings.damage(at, found - at, withoutHeader(problem), lastSequence + 1);
+            boolean isPadding =
+                    record != null && header.has(RecordHeader.TABLE) && header.sequence() == lastSequence + 1;
+            if (!isPadding) {
+                findings.damage(at, found - at, withoutHeader(problem), lastSequence + 1);
+            }
         } else if (header.lastSequence() > lastSequence + (header.isRecord() ? 1 : 0)) {
             findings.damage(endOffset, 0, "records are missing", lastSequence + 1);
         }
@@ -139,6 +147,9 @@ public final class SegmentInspection {
     }
 
     private static String describe(ScannedRecord record) throws IOException {
+        if (record.header().has(RecordHeader.TABLE)) {
+            return "table of " + record.header().count() + " groups";
+        }
         List<String> parts = new ArrayList<>();
         int flags = record.header().flags();
         ByteBuffer body = record.body();
@@ -176,7 +187,7 @@ public final class SegmentInspection {
         }
         String entries = entries(record);
         if (!entries.isEmpty()) {
-            parts.add(entries);
+            parts.add(record.header().has(RecordHeader.MOVED) ? "copy of " + entries : entries);
         }
         return String.join("; ", parts);
     }

@@ -26,6 +26,10 @@ public final class LogFailure {
         }
     }
 
+    public boolean isSet() {
+        return cause != null;
+    }
+
     /** Records a failure, unless the log has failed before. */
     public synchronized void set(Throwable failure) {
         if (cause == null) {

@@ -9,6 +9,7 @@ import io.jangada.storage.disk.DiskLockedException;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.file.Zeros;
 import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.FolderOwner;
 import io.jangada.storage.format.LogSummary;
 import io.jangada.storage.format.SegmentHeader;
@@ -95,11 +96,12 @@ public final class LogFolder {
      * @param folderIds supplies the random id of a new folder
      * @throws StorageRefusedException if the folder belongs to another node or to another version
      */
-    public static FolderIdentity open(Disk disk, FolderOwner owner, LongSupplier folderIds, SegmentAllocator allocator)
+    public static FolderIdentity open(
+            Disk disk, FolderOwner owner, FolderKind kind, LongSupplier folderIds, SegmentAllocator allocator)
             throws IOException {
         List<String> names = disk.list();
         if (!names.contains(FileNames.IDENTITY)) {
-            return initialize(disk, owner, folderIds, allocator, names);
+            return initialize(disk, owner, kind, folderIds, allocator, names);
         }
         FolderIdentity identity = FolderIdentity.load(disk);
         if (!identity.owner().equals(owner)) {
@@ -109,8 +111,14 @@ public final class LogFolder {
                     "the log of " + owner,
                     "Check the folder, the node id and the cluster id in the configuration of this node.");
         }
+        boolean isOldCatalog = kind == FolderKind.CATALOG && identity.kind() == FolderKind.NODE;
+        if (identity.kind() != kind && !isOldCatalog) {
+            throw new StorageRefusedException(
+                    disk.location(), identity.kind().description(), kind.description(), "Name another folder.");
+        }
         deleteIfPresent(disk, names, List.of(FileNames.NEXT_SEGMENT, FileNames.IDENTITY_STAGED));
-        if (identity.needsRepair()) {
+        if (identity.needsRepair() || isOldCatalog) {
+            identity = new FolderIdentity(owner, identity.folderId(), kind, false);
             identity.stage(disk);
             FolderIdentity.publish(disk);
         }
@@ -118,7 +126,12 @@ public final class LogFolder {
     }
 
     private static FolderIdentity initialize(
-            Disk disk, FolderOwner owner, LongSupplier folderIds, SegmentAllocator allocator, List<String> names)
+            Disk disk,
+            FolderOwner owner,
+            FolderKind kind,
+            LongSupplier folderIds,
+            SegmentAllocator allocator,
+            List<String> names)
             throws IOException {
         String first = FileNames.segment(1);
         for (String segment : FileNames.segmentsIn(names)) {
@@ -131,13 +144,27 @@ public final class LogFolder {
             throw identityLost(disk, "snapshot " + snapshots.get(0));
         }
         deleteIfPresent(disk, names, List.of(first, FileNames.NEXT_SEGMENT, FileNames.IDENTITY_STAGED));
-        FolderIdentity identity = new FolderIdentity(owner, folderIds.getAsLong());
+        FolderIdentity identity = new FolderIdentity(owner, folderIds.getAsLong(), kind, false);
         identity.stage(disk);
         SegmentHeader header = new SegmentHeader(
                 owner, 1, identity.segmentId(1), allocator.firstCapacity(), 1, LogSummary.EMPTY, Promised.NOTHING, 0);
         allocator.create(header).file().close();
         FolderIdentity.publish(disk);
         return identity;
+    }
+
+    /**
+     * Durably deletes the log in a folder, and keeps the snapshots and the members. The identity is deleted last, so it
+     * shows that a crash has interrupted this.
+     */
+    public static void deleteLog(Disk disk) throws IOException {
+        List<String> names = disk.list();
+        deleteIfPresent(disk, names, FileNames.segmentsIn(names));
+        deleteIfPresent(disk, names, FileNames.sparesIn(names));
+        deleteIfPresent(disk, names, List.of(FileNames.NEXT_SEGMENT, FileNames.IDENTITY_STAGED, FileNames.LOCK));
+        disk.sync();
+        disk.delete(FileNames.IDENTITY);
+        disk.sync();
     }
 
     private static void deleteIfPresent(Disk disk, List<String> present, List<String> names) throws IOException {
@@ -158,7 +185,7 @@ public final class LogFolder {
     }
 
     /** Returns whether the segment contains data. Without an intact header, any byte except 0 counts. */
-    private static boolean hasRecords(Disk disk, String segment) throws IOException {
+    public static boolean hasRecords(Disk disk, String segment) throws IOException {
         try (DiskFile file = disk.open(segment)) {
             ByteBuffer bytes = disk.allocate(SegmentHeader.BYTES);
             file.read(bytes, 0);

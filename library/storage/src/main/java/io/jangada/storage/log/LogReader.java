@@ -10,9 +10,11 @@ import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.index.LogIndex;
+import io.jangada.storage.index.RecordPlace;
 import io.jangada.storage.segment.ScannedRecord;
 import io.jangada.storage.segment.SegmentScanner;
 import java.io.Closeable;
@@ -20,33 +22,43 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 
 /**
  * Reads entries while the log is being written, and checks each record again. Thread-safe.
  *
- * <p>A reader opens its own files. The last file stays open for the next read.
+ * <p>A reader opens its own files. The last files stay open for the next reads.
  */
 public final class LogReader implements Closeable {
     private static final int MIN_WINDOW_BYTES = 8 << 10;
     private static final int MAX_WINDOW_BYTES = 256 << 10;
     private static final int SMALL_SEGMENT_BYTES = 1 << 20;
     private static final int CHUNK_ENTRIES = 1 << 10;
+    private static final int SHARED_IDLE_FILES = 8;
 
     /** An open file and the memory to read it. Only one thread uses it at a time. */
-    private record ReadFile(long segment, DiskFile file, ByteBuffer window) {}
+    private record ReadFile(long segment, DiskFile file, ByteBuffer window) {
+        // A file in memory can be open twice, and buffers compare their content.
+        @Override
+        public boolean equals(Object other) {
+            return this == other;
+        }
+
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(this);
+        }
+    }
 
     private final Disk disk;
     private final FolderIdentity folder;
-    private final LogIndex index;
+    private final Queue<ReadFile> idle;
 
-    private final AtomicReference<@Nullable ReadFile> idle = new AtomicReference<>();
-
-    public LogReader(Disk disk, FolderIdentity folder, LogIndex index) {
+    public LogReader(Disk disk, FolderIdentity folder) {
         this.disk = disk;
         this.folder = folder;
-        this.index = index;
+        this.idle = new ArrayBlockingQueue<>(folder.kind() == FolderKind.SHARED ? SHARED_IDLE_FILES : 1);
     }
 
     /** The result of one call so far, and its limits. */
@@ -78,7 +90,7 @@ public final class LogReader implements Closeable {
      *
      * @throws CorruptLogException if a record is damaged
      */
-    public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
+    public List<Entry> read(LogIndex index, long fromIndex, long toIndex, int maxBytes) throws IOException {
         Collected collected = new Collected(fromIndex, toIndex, maxBytes);
         long generation = -1;
         boolean more = fromIndex <= toIndex;
@@ -92,7 +104,7 @@ public final class LogReader implements Closeable {
             long before = collected.next;
             boolean full = location.segment() == 0
                     ? addAll(location.entries(), collected)
-                    : readUnlessRemoved(location, collected);
+                    : readUnlessRemoved(index, location, collected);
             more = !full && collected.next > before && collected.next <= toIndex;
         }
         return collected.entries;
@@ -110,18 +122,29 @@ public final class LogReader implements Closeable {
     }
 
     /** Reads entries from a segment, which a compaction may remove at any time. Returns true to end the call. */
-    private boolean readUnlessRemoved(LogIndex.Location location, Collected into) throws IOException {
+    private boolean readUnlessRemoved(LogIndex index, LogIndex.Location location, Collected into) throws IOException {
         try {
             return readSegment(location, into);
         } catch (IOException e) {
             if (index.isOutdated(location, into.next)) {
                 return true;
             }
-            throw e;
+            LogIndex.Location current = index.find(into.next, CHUNK_ENTRIES);
+            if (current.segment() == location.segment()) {
+                throw e;
+            }
+            // A shared log has moved the entries, or they have been removed since the check above.
+            return current.segment() == 0
+                    || current.generation() != location.generation()
+                    || readUnlessRemoved(index, current, into);
         }
     }
 
     private boolean readSegment(LogIndex.Location location, Collected into) throws IOException {
+        if (location.segment() == RecordPlace.LOST.segment()) {
+            throw new CorruptLogException(
+                    disk.location(), "(removed)", 0, "the record was damaged; cannot read entry " + into.next);
+        }
         ReadFile file = borrow(location.segment());
         try {
             boolean full = scan(file, location, into);
@@ -133,22 +156,29 @@ public final class LogReader implements Closeable {
         }
     }
 
-    /** Closes the idle file if its segment is before this one. An open file would keep its disk space. */
+    /** Closes the idle files of the segments before this one. An open file would keep its disk space. */
     public void closeBefore(long firstSegment) throws IOException {
-        ReadFile file = idle.get();
-        if (file != null && file.segment() < firstSegment && idle.compareAndSet(file, null)) {
-            file.file().close();
+        if (idle.isEmpty()) {
+            return;
+        }
+        for (ReadFile file : idle.toArray(new ReadFile[0])) {
+            if (file.segment() < firstSegment && idle.remove(file)) {
+                file.file().close();
+            }
         }
     }
 
     private boolean scan(ReadFile file, LogIndex.Location location, Collected into) throws IOException {
-        long windowBytes = Math.min(MAX_WINDOW_BYTES, MIN_WINDOW_BYTES + Math.max(0, into.remainingBytes));
+        // In a shared log, a location has only one record.
+        long ahead = folder.kind() == FolderKind.SHARED ? 0 : Math.max(0, into.remainingBytes);
+        long windowBytes = Math.min(MAX_WINDOW_BYTES, MIN_WINDOW_BYTES + ahead);
         SegmentScanner scanner = new SegmentScanner(
                         disk,
                         file.file(),
                         folder.segmentId(file.segment()),
                         file.file().size(),
                         file.window().duplicate())
+                .of(folder.kind())
                 .from(location.position());
         scanner.readAtMost((int) windowBytes);
         while (into.next <= location.lastIndex()) {
@@ -195,7 +225,7 @@ public final class LogReader implements Closeable {
     }
 
     private ReadFile borrow(long segment) throws IOException {
-        ReadFile file = idle.getAndSet(null);
+        ReadFile file = idle.poll();
         if (file != null && file.segment() == segment) {
             return file;
         }
@@ -215,16 +245,13 @@ public final class LogReader implements Closeable {
     }
 
     private void giveBack(ReadFile file) throws IOException {
-        if (!idle.compareAndSet(null, file)) {
+        if (!idle.offer(file)) {
             file.file().close();
         }
     }
 
     @Override
     public void close() throws IOException {
-        ReadFile file = idle.getAndSet(null);
-        if (file != null) {
-            file.file().close();
-        }
+        closeBefore(Long.MAX_VALUE);
     }
 }

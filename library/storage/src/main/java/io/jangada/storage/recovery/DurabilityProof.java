@@ -8,6 +8,8 @@ import io.jangada.storage.format.RecordHeader;
  * segment was synced before the header was written. A segment with a successor was synced completely.
  *
  * <p>If the log was truncated later, the proven position moves back with it.
+ *
+ * <p>For a group in a shared log, the sequence numbers of its records take the place of offsets.
  */
 final class DurabilityProof {
     private LogPosition proven = new LogPosition(0, 0);
@@ -25,6 +27,11 @@ final class DurabilityProof {
         proven = last;
         previous = last;
         durable = 0;
+    }
+
+    /** Declares that all headers so far are durable. */
+    void proveAll() {
+        proven = previous;
     }
 
     /** Adds the next header of the segment, after which the log has this end. */

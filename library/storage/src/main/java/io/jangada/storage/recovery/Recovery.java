@@ -1,20 +1,33 @@
 package io.jangada.storage.recovery;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.GroupId;
 import io.jangada.core.model.LogState;
+import io.jangada.core.model.Promised;
 import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.GroupTable;
+import io.jangada.storage.format.LogSummary;
 import io.jangada.storage.format.Mark;
 import io.jangada.storage.format.SegmentHeader;
+import io.jangada.storage.format.TableRow;
 import io.jangada.storage.segment.OpenSegment;
 import io.jangada.storage.segment.SegmentAllocator;
 import io.jangada.storage.segment.SegmentFile;
 import io.jangada.storage.segment.SegmentTail;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,31 +57,113 @@ public final class Recovery {
      * @throws CorruptLogException if data is lost and no header shows what it was
      */
     public RecoveredLog run() throws IOException {
+        List<SegmentFile> all = segments();
+        RecoveryScan<ProvenReplay> scan = scanNeeded(all, () -> new ProvenReplay(false));
+        LogState state = scan.result(ProvenReplay::finish);
+        Replay replay = scan.replay().replay();
+        OpenSegment segment;
+        long end;
+        if (scan.canContinue()) {
+            segment = continueInLastSegment(scan, scan.mark(replay, state.promised()));
+            end = scan.end();
+        } else {
+            SegmentHeader header = nextHeader(
+                    scan,
+                    0,
+                    replay.summary(),
+                    state.promised(),
+                    !state.salvage().isEmpty());
+            segment = continueInNewSegment(scan, header, ByteBuffer.allocate(0));
+            end = SegmentHeader.FIRST_RECORD_AT;
+        }
+        deleteLeftovers(all, scan);
+        logDamage("the log in " + disk.location(), state);
+        return new RecoveredLog(
+                replay.index(),
+                replay.summary(),
+                state,
+                replay.nextSequence(),
+                List.copyOf(segmentsBefore(segment, scan).keySet()),
+                segment,
+                end,
+                replay.checkpoint());
+    }
+
+    /**
+     * Recovers a shared log. If recovery changes a group, the log continues in a new segment whose first record is a
+     * table with the result.
+     *
+     * @throws CorruptLogException if data is lost and no table shows what it was
+     */
+    public RecoveredSharedLog runShared() throws IOException {
+        List<SegmentFile> all = segments();
+        RecoveryScan<SharedReplay> first = scanNeeded(all, SharedReplay::new);
+        SharedReplay.Loss loss = first.replay().unexplained();
+        RecoveryScan<SharedReplay> scan = loss == null ? first : withoutInterruptedWrite(first, loss);
+        SharedReplay replay = scan.replay();
+        Map<GroupId, LogState> states = new LinkedHashMap<>();
+        List<RecoveredGroup> groups = scan.result(finished -> finished.finish(states));
+        long nextSequence = replay.nextSequence();
+        OpenSegment segment;
+        long end;
+        if (loss == null && scan.canContinue() && replay.isSettled()) {
+            segment = continueInLastSegment(scan, null);
+            end = scan.end();
+        } else {
+            List<TableRow> rows = groups.stream().map(RecoveredGroup::row).toList();
+            int tableBytes = GroupTable.maxSize(rows.size());
+            SegmentHeader header = nextHeader(scan, tableBytes, LogSummary.EMPTY, Promised.NOTHING, false);
+            ByteBuffer table = new GroupTable(GroupTable.ALL, replay.lastReplica(), rows).asFirstRecord(header);
+            segment = continueInNewSegment(scan, header, table);
+            end = SegmentHeader.FIRST_RECORD_AT + (long) table.remaining();
+            nextSequence++;
+        }
+        deleteLeftovers(all, scan);
+        states.forEach((group, state) -> logDamage("the log of group " + group + " in " + disk.location(), state));
+        return new RecoveredSharedLog(
+                groups, replay.lastReplica(), nextSequence, segmentsBefore(segment, scan), segment, end);
+    }
+
+    /**
+     * Scans the log again up to a loss that no table explains. The later records are discarded, because the groups of
+     * the lost ones would use their sequence numbers again.
+     */
+    private RecoveryScan<SharedReplay> withoutInterruptedWrite(RecoveryScan<SharedReplay> first, SharedReplay.Loss loss)
+            throws IOException {
+        if (loss.first() <= first.replay().durable()) {
+            throw new CorruptLogException(
+                    disk.location(),
+                    FileNames.segment(loss.segment()),
+                    loss.offset(),
+                    "the records " + loss.first() + " to " + loss.last()
+                            + " are lost, and no table shows the groups to which they belonged");
+        }
+        allocator.neverReuse(first.unreadable());
+        RecoveryScan<SharedReplay> scan =
+                new RecoveryScan<>(disk, folder.kind(), first.segments(), new SharedReplay(), loss.first()).run();
+        scan.replay().prove(first.replay().durable(), true);
+        SharedReplay.Loss further = scan.replay().unexplained();
+        return further == null ? scan : withoutInterruptedWrite(scan, further);
+    }
+
+    private List<SegmentFile> segments() throws IOException {
         List<SegmentFile> all = SegmentFile.in(disk, folder);
         if (all.isEmpty()) {
             throw new CorruptLogException(disk.location(), FileNames.segment(1), 0, "the file is missing");
         }
+        return all;
+    }
+
+    /** Scans the segments that the log needs. */
+    private <R extends RecordReplay> RecoveryScan<R> scanNeeded(List<SegmentFile> all, Supplier<R> newReplay)
+            throws IOException {
         List<SegmentFile> used = lastUnbrokenSequence(all);
-        RecoveryScan scan = new RecoveryScan(disk, used).run();
+        RecoveryScan<R> scan = new RecoveryScan<>(disk, folder.kind(), used, newReplay.get(), Long.MAX_VALUE).run();
         if (used.size() < all.size() && !scan.replay().isComplete()) {
-            used = all; // the missing segments were needed, so a compaction did not remove them
-            scan = new RecoveryScan(disk, used).run();
+            // The missing segments were needed, so a compaction did not remove them.
+            return new RecoveryScan<>(disk, folder.kind(), all, newReplay.get(), Long.MAX_VALUE).run();
         }
-        LogState state = scan.state();
-        allocator.neverReuse(scan.unreadable());
-        for (SegmentFile segment : used) {
-            if (segment.needsRepair()) {
-                LOG.warn("{} in {}: repairing a damaged copy of the header", segment.name(), disk.location());
-                segment.repair(disk);
-            }
-        }
-        RecoveredLog recovered = continueLog(scan, state, used);
-        for (SegmentFile leftover : all.subList(0, all.size() - used.size())) {
-            disk.delete(leftover.name());
-        }
-        disk.sync();
-        logDamage(state);
-        return recovered;
+        return scan;
     }
 
     /**
@@ -83,61 +178,83 @@ public final class Recovery {
         return all.subList(first, all.size());
     }
 
-    private RecoveredLog continueLog(RecoveryScan scan, LogState state, List<SegmentFile> used) throws IOException {
-        SegmentFile last = used.get(used.size() - 1);
+    private static SegmentFile lastOf(RecoveryScan<?> scan) {
+        return scan.segments().get(scan.segments().size() - 1);
+    }
+
+    /** Returns the length of each scanned segment before this one, by number. */
+    private static Map<Long, Long> segmentsBefore(OpenSegment current, RecoveryScan<?> scan) {
+        TreeMap<Long, Long> sizes = new TreeMap<>();
+        scan.segments().forEach(segment -> sizes.put(segment.number(), segment.size()));
+        return sizes.headMap(current.header().number());
+    }
+
+    private void deleteLeftovers(List<SegmentFile> all, RecoveryScan<?> scan) throws IOException {
+        for (SegmentFile leftover : all.subList(0, all.size() - scan.segments().size())) {
+            disk.delete(leftover.name());
+        }
+        disk.sync();
+    }
+
+    /**
+     * Repairs the headers and ends of the segments, makes the last records durable, and returns the last file.
+     *
+     * @param mark the mark to write after the last record, or null
+     */
+    private DiskFile makeDurable(RecoveryScan<?> scan, @Nullable Mark mark) throws IOException {
+        List<SegmentFile> used = scan.segments();
+        allocator.neverReuse(scan.unreadable());
+        for (SegmentFile segment : used) {
+            if (segment.needsRepair()) {
+                LOG.warn("{} in {}: repairing a damaged copy of the header", segment.name(), disk.location());
+                segment.repair(disk);
+            }
+        }
+        SegmentFile last = lastOf(scan);
         if (used.size() > 1) {
             writeMissingEnd(scan, used.get(used.size() - 2), last);
         }
         DiskFile file = disk.openForBlocks(last.name());
         try {
             SegmentTail tail = new SegmentTail(disk, file, last.segmentId());
-            SegmentHeader header = last.header();
-            if (header != null && scan.canContinue()) {
-                tail.rewrite(scan.unproven(), scan.mark(state.promised()));
-                return recovered(
-                        scan, state, used.subList(0, used.size() - 1), new OpenSegment(header, file), scan.end());
+            if (mark != null) {
+                tail.rewrite(scan.unproven(), mark);
+            } else {
+                tail.rewrite(scan.unproven());
             }
-            tail.rewrite(scan.unproven());
+            return file;
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
         }
-        return continueInNewSegment(scan, state, used, file);
     }
 
-    private static RecoveredLog recovered(
-            RecoveryScan scan, LogState state, List<SegmentFile> others, OpenSegment segment, long end) {
-        Replay replay = scan.replay();
-        return new RecoveredLog(
-                replay.index(),
-                replay.summary(),
-                state,
-                replay.nextSequence(),
-                others.stream().map(SegmentFile::number).toList(),
-                segment,
-                end,
-                replay.checkpoint());
+    private OpenSegment continueInLastSegment(RecoveryScan<?> scan, @Nullable Mark mark) throws IOException {
+        return new OpenSegment(requireNonNull(lastOf(scan).header()), makeDurable(scan, mark));
     }
 
-    /** Continues the log in a new segment. Everything after the last intact record of the old one becomes invalid. */
-    private RecoveredLog continueInNewSegment(RecoveryScan scan, LogState state, List<SegmentFile> used, DiskFile file)
+    private SegmentHeader nextHeader(
+            RecoveryScan<?> scan, int recordBytes, LogSummary summary, Promised promised, boolean salvage)
             throws IOException {
-        SegmentFile last = used.get(used.size() - 1);
-        long number = last.number() + 1;
-        Replay replay = scan.replay();
-        SegmentHeader header = new SegmentHeader(
+        long number = lastOf(scan).number() + 1;
+        return new SegmentHeader(
                 folder.owner(),
                 number,
                 folder.segmentId(number),
-                allocator.capacityFor(0),
-                replay.nextSequence(),
-                replay.summary(),
-                state.promised(),
-                SegmentHeader.RECOVERED | (replay.index().hasEntriesAfterGap() ? SegmentHeader.SALVAGE : 0));
-        try (file) {
-            OpenSegment next = allocator.create(header);
-            writeEnd(last, file, scan.end(), header);
-            return recovered(scan, state, used, next, SegmentHeader.FIRST_RECORD_AT);
+                allocator.capacityFor(recordBytes),
+                scan.replay().nextSequence(),
+                summary,
+                promised,
+                SegmentHeader.RECOVERED | (salvage ? SegmentHeader.SALVAGE : 0));
+    }
+
+    /** Continues the log in a new segment. Everything after the last intact record of the old one becomes invalid. */
+    private OpenSegment continueInNewSegment(RecoveryScan<?> scan, SegmentHeader header, ByteBuffer firstRecords)
+            throws IOException {
+        try (DiskFile file = makeDurable(scan, null)) {
+            OpenSegment next = allocator.create(header, firstRecords);
+            writeEnd(lastOf(scan), file, scan.end(), header);
+            return next;
         }
     }
 
@@ -145,7 +262,7 @@ public final class Recovery {
      * Writes the end of the second-last segment if it is missing. A crash can happen between the creation of a segment
      * and the end of the previous one.
      */
-    private void writeMissingEnd(RecoveryScan scan, SegmentFile segment, SegmentFile next) throws IOException {
+    private void writeMissingEnd(RecoveryScan<?> scan, SegmentFile segment, SegmentFile next) throws IOException {
         SegmentHeader header = next.header();
         RecoveryScan.SegmentEnd end = scan.previousEnd();
         if (end.isMarked() || header == null) {
@@ -160,15 +277,15 @@ public final class Recovery {
         new SegmentTail(disk, file, segment.segmentId()).writeEnd(Mark.endBefore(next, recordsEnd));
     }
 
-    private void logDamage(LogState state) {
+    private static void logDamage(String log, LogState state) {
         if (state.promised().isNothing() && state.salvage().isEmpty()) {
             return;
         }
         if (state.promised().certain().index() == 0) {
             LOG.info(
-                    "the last write to the log in {} is incomplete, as after a power failure. It counts as not"
+                    "the last write to {} is incomplete, as after a power failure. It counts as not"
                             + " acknowledged: the log ends with entry {} instead of {}",
-                    disk.location(),
+                    log,
                     state.lastIndex(),
                     state.promised().possible().index());
             return;
@@ -177,10 +294,10 @@ public final class Recovery {
                 .map(part -> part.firstIndex() + ".." + part.lastIndex())
                 .collect(Collectors.joining(", "));
         LOG.warn(
-                "the log in {} is damaged: entries after {} are missing, although it had entries up to {}. Intact"
+                "{} is damaged: entries after {} are missing, although it had entries up to {}. Intact"
                         + " entries after gaps: {}. The node votes as if it had all entries, and fetches the missing"
                         + " ones from other members",
-                disk.location(),
+                log,
                 state.lastIndex(),
                 Math.max(state.lastIndex(), state.promised().certain().index()),
                 afterGaps.isEmpty() ? "none" : afterGaps);

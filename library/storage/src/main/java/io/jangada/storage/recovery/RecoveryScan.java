@@ -1,12 +1,12 @@
 package io.jangada.storage.recovery;
 
-import io.jangada.core.model.LogState;
 import io.jangada.core.model.Promised;
 import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.Blocks;
 import io.jangada.storage.file.FileNames;
+import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.Mark;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.SegmentHeader;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,14 +32,15 @@ import org.slf4j.LoggerFactory;
  * the log ({@link Replay#jump}). If neither this segment nor the next one has such a header, the log ends here. So
  * every lost record that a later header mentions is reported.
  */
-final class RecoveryScan {
+final class RecoveryScan<R extends RecordReplay> {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryScan.class);
     private static final int MAX_WINDOW_BYTES = 1 << 20;
 
     private final Disk disk;
     private final List<SegmentFile> segments;
-    private final Replay replay = new Replay();
-    private final DurabilityProof durability = new DurabilityProof();
+    private final FolderKind kind;
+    private final R replay;
+    private final long firstDiscarded;
     private final ByteBuffer window;
     private SegmentEnd end = new SegmentEnd(0, false);
     private SegmentEnd previousEnd = new SegmentEnd(0, false);
@@ -61,8 +63,15 @@ final class RecoveryScan {
      */
     record SegmentEnd(long offset, boolean isMarked) {}
 
-    /** Creates a scan of these segments: at least one, ordered by number. */
-    RecoveryScan(Disk disk, List<SegmentFile> segments) {
+    /**
+     * Creates a scan of these segments: at least one, ordered by number.
+     *
+     * @param firstDiscarded the scan ignores the records from this sequence number on
+     */
+    RecoveryScan(Disk disk, FolderKind kind, List<SegmentFile> segments, R replay, long firstDiscarded) {
+        this.kind = kind;
+        this.replay = replay;
+        this.firstDiscarded = firstDiscarded;
         this.disk = disk;
         this.segments = segments;
         this.window = disk.allocate(windowBytes(segments));
@@ -74,14 +83,18 @@ final class RecoveryScan {
         return (int) Math.min(MAX_WINDOW_BYTES, Blocks.roundUp(Math.max(1, largest)));
     }
 
-    Replay replay() {
+    List<SegmentFile> segments() {
+        return segments;
+    }
+
+    R replay() {
         return replay;
     }
 
-    /** Returns the recovered log. Throws a {@link CorruptLogException} if the records do not add up to one. */
-    LogState state() throws CorruptLogException {
+    /** Returns the result of the replay. Throws a {@link CorruptLogException} if the records do not add up to one. */
+    <T> T result(Function<R, T> finish) throws CorruptLogException {
         try {
-            return replay.state(durability.proven());
+            return finish.apply(replay);
         } catch (IllegalArgumentException e) {
             throw damaged(segments.get(segments.size() - 1), end(), e);
         }
@@ -117,26 +130,25 @@ final class RecoveryScan {
     }
 
     /** Returns the mark that belongs after the last record. */
-    Mark mark(Promised promised) {
+    Mark mark(Replay log, Promised promised) {
         long from = unproven.isEmpty() ? end() : unproven.get(0).from();
         return Mark.of(
                 replay.nextSequence() - 1,
                 from,
                 end(),
-                replay.summary(),
+                log.summary(),
                 promised,
-                (replay.index().hasEntriesAfterGap() ? RecordHeader.SALVAGE : 0)
+                (log.index().hasEntriesAfterGap() ? RecordHeader.SALVAGE : 0)
                         | (lastTruncationIsUnsynced ? RecordHeader.UNSYNCED_TRUNCATION : 0));
     }
 
-    RecoveryScan run() throws IOException {
+    RecoveryScan<R> run() throws IOException {
         for (int i = 0; i < segments.size(); i++) {
             SegmentFile next = i + 1 < segments.size() ? segments.get(i + 1) : null;
             previousEnd = end;
             start(segments.get(i));
             read(segments.get(i), next);
         }
-        replay.index().separateRanges();
         return this;
     }
 
@@ -144,14 +156,11 @@ final class RecoveryScan {
         SegmentHeader header = segment.header();
         if (header == null) {
             LOG.warn("{} in {} has no intact header: {}", segment.name(), disk.location(), segment.defect());
-            replay.index().interrupt();
-        } else {
-            String contradiction = replay.startSegment(header);
-            if (!contradiction.isEmpty()) {
-                throw damaged(segment, 0, contradiction);
-            }
         }
-        durability.startSegment(replay.acknowledgedEnd());
+        String contradiction = replay.startSegment(header);
+        if (!contradiction.isEmpty()) {
+            throw damaged(segment, 0, contradiction);
+        }
         unproven = new ArrayList<>();
         durable = 0;
         endIsClean = true;
@@ -162,8 +171,8 @@ final class RecoveryScan {
         long sequenceBefore = replay.nextSequence();
         try (DiskFile file = disk.openForBlocks(segment.name())) {
             SegmentScanner scanner =
-                    new SegmentScanner(disk, file, segment.segmentId(), segment.end(), window.duplicate());
-            readRecords(segment, scanner, firstSequenceOf(next));
+                    new SegmentScanner(disk, file, segment.segmentId(), segment.end(), window.duplicate()).of(kind);
+            readRecords(segment, scanner, Math.min(firstDiscarded, firstSequenceOf(next)));
             if (scanner.hasUnreadableBlocks()) {
                 unreadable.add(segment.number());
                 endIsClean = false; // a disk cannot write a part of an unreadable block
@@ -253,7 +262,6 @@ final class RecoveryScan {
         boolean isIntactRecord = record != null && header.isRecord();
         boolean lost = !isIntactRecord || header.sequence() > replay.nextSequence();
         long from = damagedFrom >= 0 ? damagedFrom : end.offset();
-        long sequence = replay.nextSequence();
         if (lost) {
             LOG.warn(
                     "{} in {}: records from number {} on are missing or damaged at offset {}; the next header has"
@@ -264,38 +272,22 @@ final class RecoveryScan {
                     from,
                     header.sequence());
         }
-        if (record == null || !isIntactRecord) {
-            replay.jump(header);
-            if (record != null) {
-                replay.applyMark(record);
-            }
+        if (isIntactRecord && damagedFrom >= 0) {
+            replay.interrupt();
+        }
+        String contradiction = replay.add(segment.number(), header, record, lost ? from : RecordReplay.NO_LOSS);
+        if (!contradiction.isEmpty()) {
+            throw damaged(segment, record == null ? from : record.position(), contradiction);
+        }
+        if (record != null && isIntactRecord) {
+            passRecord(record);
+        } else {
             endIsClean = false;
-        } else {
-            applyRecord(segment, record, lost, damagedFrom);
-        }
-        if (lost) {
-            durability.addAfterLoss(header, replay.acknowledgedEnd(), from);
-        } else {
-            durability.add(header, replay.acknowledgedEnd());
-        }
-        boolean truncationIsDurable = lost && header.durable() > from && !header.has(RecordHeader.UNSYNCED_TRUNCATION);
-        if (!truncationIsDurable
-                && header.after().mayHaveRemoved(durability.proven().index(), sequence)) {
-            durability.truncate(replay.endOfTruncatedLog());
         }
     }
 
-    private void applyRecord(SegmentFile segment, ScannedRecord record, boolean lost, long damagedFrom)
-            throws IOException {
-        if (damagedFrom >= 0) {
-            replay.index().interrupt();
-        }
-        String contradiction =
-                lost ? replay.applyAfterLoss(segment.number(), record) : replay.apply(segment.number(), record);
-        if (!contradiction.isEmpty()) {
-            throw damaged(segment, record.position(), contradiction);
-        }
-        replay.applyCheckpoint(record);
+    /** Moves the end of the segment after an intact record. */
+    private void passRecord(ScannedRecord record) {
         RecordHeader header = record.header();
         long recordEnd = record.position() + header.size();
         end = new SegmentEnd(recordEnd, false);

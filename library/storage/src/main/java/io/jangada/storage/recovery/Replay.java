@@ -19,12 +19,12 @@ import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.SegmentHeader;
 import io.jangada.storage.format.TruncationSummary;
-import io.jangada.storage.index.EntryRange;
 import io.jangada.storage.index.LogIndex;
+import io.jangada.storage.index.RecordPlace;
 import io.jangada.storage.segment.ScannedRecord;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class Replay {
     private static final int TYPE_AT = 4;
     private static final LogPosition NOWHERE = new LogPosition(0, 0);
 
-    private final LogIndex index = new LogIndex();
+    private final LogIndex index;
     private final TreeMap<Long, MembershipAt> memberships = new TreeMap<>();
     private HardState hardState = HardState.INITIAL;
     private long nextSequence = 1;
@@ -62,6 +62,15 @@ final class Replay {
     private LogPosition committed = NOWHERE;
     /** The sequence number of the last checkpoint that was the first record of its write. */
     private long provingSequence;
+
+    Replay(boolean shared) {
+        this.index = new LogIndex(shared);
+    }
+
+    /** Returns the membership entries by index. */
+    NavigableMap<Long, MembershipAt> memberships() {
+        return memberships;
+    }
 
     LogIndex index() {
         return index;
@@ -124,29 +133,13 @@ final class Replay {
         return index.summary(hardState, truncation);
     }
 
-    private boolean isUndamaged() {
+    boolean isUndamaged() {
         return isComplete() && !index.hasEntriesAfterGap() && !hadEntriesAfterGap;
     }
 
     /** Returns the state of the log, which was certainly durable up to the position {@code proven} at some time. */
     LogState state(LogPosition proven) {
-        List<Salvage> salvage = new ArrayList<>();
-        for (EntryRange range : index.rangesAfterGaps()) {
-            long first = range.firstIndex();
-            long end = range.lastIndex();
-            List<MembershipAt> changes =
-                    List.copyOf(memberships.subMap(first, true, end, true).values());
-            salvage.add(new Salvage(first, end, range.terms(), changes));
-        }
-        return new LogState(
-                hardState,
-                index.baseIndex() + 1,
-                index.lastIndex(),
-                index.termOf(index.baseIndex()),
-                index.terms(),
-                List.copyOf(memberships.headMap(index.lastIndex(), true).values()),
-                promised(proven, salvage),
-                salvage);
+        return index.state(hardState, memberships, promised(proven, index.salvage(memberships)));
     }
 
     private Promised promised(LogPosition proven, List<Salvage> salvage) {
@@ -344,8 +337,18 @@ final class Replay {
     }
 
     /** Takes the acknowledged positions from a mark. */
-    void applyMark(ScannedRecord mark) {
-        promised = RecordBody.promisedIn(mark.body(), mark.header().flags());
+    void applyMark(Promised inMark) {
+        promised = inMark;
+    }
+
+    /** Takes a committed entry from a table of groups. */
+    void setCommitted(LogPosition entry) {
+        committed = entry;
+    }
+
+    /** Declares that all records so far are durable, so that the current acknowledged positions are complete. */
+    void setDurable() {
+        certainBeforeLoss = NOWHERE;
     }
 
     private void applyBase(@Nullable LogBase base) {
@@ -398,7 +401,8 @@ final class Replay {
     }
 
     private void requireNext(RecordHeader header) {
-        if (header.firstIndex() != last.index() + 1 || header.term() < Math.max(1, last.term())) {
+        boolean follows = header.firstIndex() == last.index() + 1 && header.term() >= Math.max(1, last.term());
+        if (header.has(RecordHeader.MOVED) ? header.firstIndex() <= index.baseIndex() : !follows) {
             throw new IllegalArgumentException("entry " + header.firstIndex() + "@" + header.term()
                     + " does not follow " + last.index() + "@" + last.term());
         }
@@ -433,13 +437,17 @@ final class Replay {
         }
         if (header.firstIndex() <= index.lastIndex()) {
             // The log has just been extended with intact entries after a gap, and with more of them than were known
-            // when this record was written.
+            // when this record was written. Or the record is a copy, and the original still exists.
             index.endAt(header.firstIndex() - 1);
         }
+        RecordPlace place = new RecordPlace(segment, record.position(), header.size());
         if (index.lastIndex() == header.firstIndex() - 1) {
-            index.append(segment, record.position(), header.term(), header.count());
+            index.append(place, header.term(), header.count());
         } else {
-            index.appendAfterGap(segment, record.position(), header.firstIndex(), header.term(), header.count());
+            index.appendAfterGap(place, header.firstIndex(), header.term(), header.count());
+        }
+        if (header.has(RecordHeader.MOVED)) {
+            index.joinRangesUpTo(end + 1);
         }
         last = new LogPosition(end, header.term());
     }

@@ -132,6 +132,11 @@ public final class SegmentAllocator implements Closeable {
 
     /** Durably creates the segment with this header. All earlier records must be durable. */
     public OpenSegment create(SegmentHeader header) throws IOException {
+        return create(header, ByteBuffer.allocate(0));
+    }
+
+    /** Durably creates a segment that starts with these records. It never exists without them. */
+    public OpenSegment create(SegmentHeader header, ByteBuffer records) throws IOException {
         start((int) Math.min(segmentBytes, header.capacity()));
         DiskFile file = take();
         try {
@@ -139,6 +144,10 @@ public final class SegmentAllocator implements Closeable {
                 zero(file, Blocks.startOf(segmentBytes), header.capacity());
             }
             SegmentFile.writeHeader(disk, file, header);
+            if (records.hasRemaining()) {
+                ByteBuffer blocks = disk.allocate((int) Blocks.roundUp(records.remaining()));
+                file.write(blocks.put(records.duplicate()).clear(), SegmentHeader.FIRST_RECORD_AT);
+            }
             file.force(true);
             OpenSegment segment = new OpenSegment(header, file);
             disk.rename(FileNames.NEXT_SEGMENT, segment.name());

@@ -6,6 +6,7 @@ import io.jangada.storage.file.Blocks;
 import io.jangada.storage.file.ZeroFillingReader;
 import io.jangada.storage.file.Zeros;
 import io.jangada.storage.format.Checksum;
+import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.format.SegmentHeader;
@@ -36,6 +37,8 @@ public final class SegmentScanner {
             | RecordHeader.SALVAGE
             | RecordHeader.UNSYNCED_TRUNCATION;
 
+    private static final int SHARED_FLAGS = RecordHeader.GROUP | RecordHeader.MOVED | RecordHeader.TABLE;
+
     private final Disk disk;
     private final DiskFile file;
     private final long segmentId;
@@ -46,6 +49,7 @@ public final class SegmentScanner {
     private long position;
     private String defect = "";
     private int loadBytes;
+    private boolean shared;
     /**
      * The numbers of the unreadable blocks. A record with a part in one is invalid, even if it has zeros there: the
      * next read can have another result.
@@ -66,6 +70,12 @@ public final class SegmentScanner {
         this.window = window.limit(0);
         this.loadBytes = window.capacity();
         from(SegmentHeader.FIRST_RECORD_AT);
+    }
+
+    /** Sets the kind of the log. Only a shared log has the records of groups and their tables. */
+    public SegmentScanner of(FolderKind kind) {
+        shared = kind == FolderKind.SHARED;
+        return this;
     }
 
     /** Continues at this offset. */
@@ -164,7 +174,9 @@ public final class SegmentScanner {
     private boolean isPlausible(RecordHeader header) {
         int flags = header.flags();
         int prefix = RecordBody.prefixLength(flags);
-        boolean knownFlags = (flags & ~(header.isRecord() ? RECORD_FLAGS : MARK_FLAGS)) == 0;
+        boolean ofGroups = shared && header.isRecord();
+        int recordFlags = ofGroups ? RECORD_FLAGS | SHARED_FLAGS : RECORD_FLAGS;
+        boolean knownFlags = (flags & ~(header.isRecord() ? recordFlags : MARK_FLAGS)) == 0;
         boolean resetWithoutBase = (flags & (RecordHeader.BASE | RecordHeader.RESET)) == RecordHeader.RESET;
         return knownFlags
                 && !resetWithoutBase
@@ -174,7 +186,7 @@ public final class SegmentScanner {
                 && header.count() >= 0
                 && (header.count() > 0) == (header.bodyLength() > prefix)
                 && (header.isRecord() || header.count() == 0)
-                && header.durable() <= position;
+                && header.durable() <= (ofGroups ? header.sequence() - 1 : position);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.file.Remedies;
 import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.FolderKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +121,10 @@ public final class SnapshotRecovery {
             }
         }
         findMissing(catalog);
-        disk.sync();
+        // A host starts thousands of groups, so it omits a sync that has nothing to make durable.
+        if (folder.kind() != FolderKind.SHARED || !newestFirst.isEmpty()) {
+            disk.sync();
+        }
         return catalog;
     }
 

@@ -1,0 +1,168 @@
+package io.jangada;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.NodeId;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogInspection;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.NodeFolder;
+import io.jangada.storage.SegmentedLog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The shared log of a host, seen through the host and through the tools for stopped nodes. */
+@Timeout(120)
+class HostLogTest {
+    private static final GroupId FIRST = new GroupId(1);
+    private static final GroupId SECOND = new GroupId(2);
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final LocalNetwork network = new LocalNetwork();
+    private final Path folder;
+
+    HostLogTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    private RaftHost startHost(int id) throws IOException {
+        return RaftHost.builder()
+                .self(NodeId.of(id), "n" + id + ":1")
+                .network(network)
+                .segmentBytes(1 << 20)
+                .directory(folder.resolve("host" + id))
+                .start();
+    }
+
+    private static RaftNode<String> start(RaftHost host, GroupId group, Lines lines, int peer) throws IOException {
+        Jangada<String> builder = host.group(group, lines).requestTimeout(LONG);
+        return (peer == 0 ? builder : builder.peer(NodeId.of(peer), "n" + peer + ":1")).start();
+    }
+
+    private static void propose(RaftNode<String> node, String line) {
+        node.propose(line.getBytes(StandardCharsets.US_ASCII)).join();
+    }
+
+    private Path folderOf(GroupId group) {
+        return folder.resolve("host1/groups/" + group);
+    }
+
+    @Test
+    void aDamagedGroupIsShownByTheToolsAndRepairedByItsPeer() throws IOException {
+        try (RaftHost one = startHost(1);
+                RaftHost two = startHost(2)) {
+            for (GroupId group : List.of(FIRST, SECOND)) {
+                RaftNode<String> node = start(one, group, new Lines(), 2);
+                start(two, group, new Lines(), 1).readBarrier().join();
+                propose(node, "early " + group);
+                propose(node, "late " + group);
+            }
+        }
+        try (LogInspection intact = LogInspection.open(folderOf(FIRST))) {
+            List<String> records = new ArrayList<>();
+            intact.records(record -> records.add(record.does()));
+            assertThat(records).filteredOn(does -> does.contains("command")).hasSize(2);
+            assertThat(intact.segments()).allMatch(segment -> segment.holes().isEmpty());
+        }
+        Path segment = folder.resolve("host1/log/0000000000000001.log");
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("early 1")]++;
+        Files.write(segment, bytes);
+
+        try (LogInspection hit = LogInspection.open(folderOf(FIRST))) {
+            assertThat(hit.verdict().gaps()).hasSize(1);
+            assertThat(hit.segments().get(0).holes()).hasSize(1);
+        }
+        try (LogInspection other = LogInspection.open(folderOf(SECOND))) {
+            assertThat(other.verdict().isWhole()).isTrue();
+        }
+        assertThat(NodeFolder.at(folderOf(FIRST)).describe().missing().isNothing())
+                .isFalse();
+        assertThat(Files.readAllBytes(segment)).isEqualTo(bytes);
+        assertThatThrownBy(() -> LogInspection.open(folder.resolve("host1/log")))
+                .hasMessageContaining("'groups'");
+        assertThat(LogInspection.repair(folderOf(FIRST)).salvage()).hasSize(1);
+
+        try (RaftHost one = startHost(1);
+                RaftHost two = startHost(2)) {
+            Lines lines = new Lines();
+            RaftNode<String> node = start(one, FIRST, lines, 2);
+            start(two, FIRST, new Lines(), 1);
+            assertThat(node.read(lines::all).join()).containsExactly("early 1", "late 1");
+        }
+    }
+
+    @Test
+    void aGroupKeepsOnlyItsSnapshotsAndMembersInItsFolder() throws IOException {
+        try (RaftHost host = startHost(1)) {
+            RaftNode<String> node = start(host, FIRST, new Lines(), 0);
+            propose(node, "a");
+            node.takeSnapshot().join();
+        }
+        try (Stream<Path> files = Files.list(folderOf(FIRST));
+                LogInspection inspection = LogInspection.open(folderOf(FIRST))) {
+            assertThat(files.map(Path::toString)).hasSize(2).allMatch(name -> name.matches(".*(MEMBERS|\\.snapshot)"));
+            assertThat(inspection.snapshots()).singleElement().matches(line -> line.defect()
+                    .isEmpty());
+        }
+    }
+
+    @Test
+    void aGroupContinuesWithTheFolderOfASingleNode() throws IOException {
+        startHost(1).close();
+        try (RaftNode<String> single = Jangada.builder(new Lines())
+                .self(NodeId.of(1), "n1:1")
+                .network(network)
+                .directory(folderOf(FIRST))
+                .requestTimeout(LONG)
+                .start()) {
+            propose(single, "a");
+            single.takeSnapshot().join();
+            propose(single, "b");
+        }
+        for (int run = 0; run < 2; run++) {
+            try (RaftHost host = startHost(1)) {
+                Lines lines = new Lines();
+                assertThat(start(host, FIRST, lines, 0).read(lines::all).join()).containsExactly("a", "b");
+            }
+            try (LogInspection inspection = LogInspection.open(folderOf(FIRST))) {
+                assertThat(inspection.snapshots()).singleElement().matches(line -> line.defect()
+                        .isEmpty());
+            }
+        }
+    }
+
+    @Test
+    void aGroupCanHaveACustomLog() throws IOException {
+        StoreFactory<Storage> custom = owner -> SegmentedLog.open(
+                folder.resolve("custom"),
+                new LogIdentity(owner.cluster(), owner.node()),
+                LogOptions.DEFAULT.withSegmentBytes(64 << 10));
+        for (int run = 1; run <= 2; run++) {
+            try (RaftHost host = startHost(1)) {
+                RaftNode<String> node = host.group(FIRST, new Lines())
+                        .logStore(custom)
+                        .requestTimeout(LONG)
+                        .start();
+                assertThat(node.propose(new byte[1]).join()).isEqualTo(String.valueOf(run));
+                node.takeSnapshot().join();
+            }
+        }
+        try (RaftHost host = startHost(1)) {
+            assertThatThrownBy(() -> start(host, FIRST, new Lines(), 0)).hasMessageContaining("deleted or replaced");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.jangada.storage;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogBase;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.Salvage;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.core.step.WriteBatch.SalvageFate;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.file.FileNames;
+import io.jangada.storage.log.LogFolder;
+import io.jangada.storage.shared.ReplicaLog;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies the {@link SegmentedLog} of one group into a {@link SharedLog}. A crash before the end has no effect. */
+final class LogImport {
+    private static final Logger LOG = LoggerFactory.getLogger(LogImport.class);
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private final SharedLog target;
+    private final SegmentedLog source;
+    private final ReplicaLog replica;
+
+    private LogImport(SharedLog target, SegmentedLog source, ReplicaLog replica) {
+        this.target = target;
+        this.source = source;
+        this.replica = replica;
+    }
+
+    /** Copies the log in this folder, and returns the durable result. */
+    static ReplicaLog run(SharedLog target, GroupId group, Disk folder, LogOptions options) throws IOException {
+        // If recovery needs a new segment, a small one is enough.
+        LogOptions small = new LogOptions(32 << 10, 4 << 10, 0, options.folderIds(), Runnable::run, 0);
+        try (SegmentedLog source = SegmentedLog.open(folder, LogIdentity.of(target.owner()), small)) {
+            ReplicaLog replica = target.create(group, source.folder().folderId());
+            try {
+                new LogImport(target, source, replica).copy();
+            } catch (IOException | RuntimeException e) {
+                discard(target, replica, e);
+                throw e;
+            }
+            target.publish(replica);
+            LOG.info("moved the log of group {} from {} to {}", group, folder.location(), target.location());
+            return replica;
+        }
+    }
+
+    private static void discard(SharedLog target, ReplicaLog replica, Exception cause) {
+        try {
+            target.remove(replica);
+        } catch (IOException e) {
+            cause.addSuppressed(e); // the next recovery discards it
+        }
+    }
+
+    /** Refuses a folder of an unknown group that has segments or snapshots, but no identity. */
+    static void requireNoLostLog(Disk folder, List<String> names) throws IOException {
+        // The first segment exists before the identity, and is empty then.
+        boolean onlyFirstSegment = FileNames.segmentsIn(names).equals(List.of(FileNames.segment(1)));
+        boolean hasSegments = !FileNames.segmentsIn(names).isEmpty()
+                && (!onlyFirstSegment || LogFolder.hasRecords(folder, FileNames.segment(1)));
+        if (hasSegments || !FileNames.snapshotsIn(names).isEmpty()) {
+            throw new StorageRefusedException(
+                    folder.location(),
+                    "data of a group whose log was deleted or replaced",
+                    "its log in the folder 'log' of the host",
+                    "Put the log back, or remove the group from this host and add it again as a new member.");
+        }
+    }
+
+    private void copy() throws IOException {
+        LogState state = source.recovered();
+        LogBase base = state.firstIndex() == 1 ? null : new LogBase(state.firstIndex() - 1, state.prevTerm(), true);
+        target.append(replica, new WriteBatch(0, state.hardState(), base, WriteBatch.KEEP_ALL, List.of()));
+        long next = state.firstIndex();
+        while (next <= state.lastIndex()) {
+            List<Entry> entries = read(next, state.lastIndex());
+            target.append(replica, new WriteBatch(0, null, WriteBatch.KEEP_ALL, entries));
+            next += entries.size();
+        }
+        target.append(
+                replica,
+                new WriteBatch(0, null, null, WriteBatch.KEEP_ALL, List.of(), state.promised(), SalvageFate.KEEP));
+        for (Salvage part : state.salvage()) {
+            copy(part);
+        }
+        target.change(writer -> writer.appendCheckpoint(replica, source.recoveredCommitIndex()));
+    }
+
+    private void copy(Salvage part) throws IOException {
+        long next = part.firstIndex();
+        while (next <= part.lastIndex()) {
+            List<Entry> entries = read(next, part.lastIndex());
+            target.change(writer -> {
+                replica.addMemberships(entries);
+                writer.appendAfterGap(replica, entries);
+            });
+            next += entries.size();
+        }
+    }
+
+    private List<Entry> read(long from, long to) throws IOException {
+        List<Entry> entries = source.read(from, to, CHUNK_BYTES);
+        if (entries.isEmpty()) {
+            throw new IllegalStateException("the log of group " + replica.group() + " lacks its entry " + from);
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,76 @@
+package io.jangada.storage;
+
+import io.jangada.api.spi.Storage;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.file.FileNames;
+import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.inspect.ReadOnlyDisk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The log of a node that does not run, opened by a tool. It can be in a folder of its own or in a shared log. */
+record StoppedLog(Storage log, SnapshotHome home, Closeable files) implements Closeable {
+    private static final LogOptions WITHOUT_SPARES = LogOptions.DEFAULT.withSpareSegments(0);
+
+    /** Opens the log that belongs to this folder. With {@code readOnly}, nothing changes on the disk. */
+    static StoppedLog open(Path folder, boolean readOnly) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            throw new IOException(folder + " is not the folder of a node. Name the folder with which it was started");
+        }
+        HostedFolder hosted = HostedFolder.at(folder);
+        if (hosted == null) {
+            return open(diskOf(folder, readOnly), readOnly ? WITHOUT_SPARES : LogOptions.DEFAULT);
+        }
+        Disk disk = diskOf(hosted.log(), readOnly);
+        SharedLog shared = SharedLog.open(disk, ownerOf(disk), WITHOUT_SPARES);
+        try {
+            if (!shared.groups().contains(hosted.group())) {
+                throw hosted.notInLog();
+            }
+            SharedLogView view = shared.open(hosted.group(), diskOf(folder, readOnly));
+            return new StoppedLog(view, view.snapshotHome(), shared);
+        } catch (IOException | RuntimeException e) {
+            shared.close();
+            throw e;
+        }
+    }
+
+    /** Opens a folder with its own log without changing it. */
+    static StoppedLog read(Disk disk) throws IOException {
+        return open(new ReadOnlyDisk(disk), WITHOUT_SPARES);
+    }
+
+    /** Opens a folder with its own log. */
+    static StoppedLog open(Disk disk, LogOptions options) throws IOException {
+        SegmentedLog log = SegmentedLog.open(disk, ownerOf(disk), options);
+        return new StoppedLog(log, log.snapshotHome(), log::close);
+    }
+
+    private static Disk diskOf(Path folder, boolean readOnly) throws IOException {
+        Disk disk = RealDisk.open(folder);
+        return readOnly ? new ReadOnlyDisk(disk) : disk;
+    }
+
+    private static LogIdentity ownerOf(Disk disk) throws IOException {
+        if (!disk.list().contains(FileNames.IDENTITY)) {
+            throw new StorageRefusedException(
+                    disk.location(),
+                    "no file " + FileNames.IDENTITY,
+                    "the folder of a node that has run",
+                    "Name the folder with which the node was started.");
+        }
+        return LogIdentity.of(FolderIdentity.load(disk).owner());
+    }
+
+    LogIdentity owner() {
+        return LogIdentity.of(home.folder().owner());
+    }
+
+    @Override
+    public void close() throws IOException {
+        files.close();
+    }
+}

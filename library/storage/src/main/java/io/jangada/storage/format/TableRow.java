@@ -1,0 +1,137 @@
+package io.jangada.storage.format;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.Promised;
+import java.nio.ByteBuffer;
+
+/**
+ * The state of one group in a {@link GroupTable}. It has the function that a {@link Mark} has in the log of one node.
+ *
+ * @param last the replica, its last record and its last synced record
+ * @param folderId the random number of the replica, to which its snapshots are bound
+ * @param committed a committed entry, or index 0
+ * @param flags {@link #UNFINISHED}, {@link #REMOVED}, {@link RecordHeader#SALVAGE} and
+ *     {@link RecordHeader#UNSYNCED_TRUNCATION}
+ */
+public record TableRow(
+        GroupPrefix last,
+        GroupId group,
+        long folderId,
+        LogSummary summary,
+        Promised promised,
+        LogPosition committed,
+        int flags) {
+    /** The import of the replica is not complete. Recovery discards it. */
+    public static final int UNFINISHED = 1;
+    /** The replica is removed. */
+    public static final int REMOVED = 2;
+
+    /** The maximum length of a row: 23 numbers of up to 10 bytes. */
+    static final int MAX_BYTES = 230;
+
+    private static final int KNOWN_FLAGS =
+            UNFINISHED | REMOVED | RecordHeader.SALVAGE | RecordHeader.UNSYNCED_TRUNCATION | RecordHeader.PROMISED;
+
+    public boolean has(int flag) {
+        return (flags & flag) != 0;
+    }
+
+    /** Returns the header of a mark with this state, in the sequence numbers of the replica. */
+    public RecordHeader asMark() {
+        int markFlags = RecordHeader.MARK | (flags & (RecordHeader.SALVAGE | RecordHeader.UNSYNCED_TRUNCATION));
+        return new RecordHeader(0, 0, last.sequence(), last.synced(), 0, 0, 0, markFlags, summary);
+    }
+
+    void encode(ByteBuffer target) {
+        put(target, flags | (promised.isNothing() ? 0 : RecordHeader.PROMISED));
+        put(target, last.replica());
+        put(target, last.sequence());
+        put(target, last.sequence() - last.synced());
+        put(target, group.value());
+        put(target, folderId);
+        put(target, summary.lastIndex());
+        put(target, summary.lastTerm());
+        put(target, summary.runStart());
+        put(target, summary.fingerprint());
+        put(target, summary.hardState().term());
+        put(target, summary.hardState().votedFor().value());
+        put(target, summary.baseIndex());
+        put(target, summary.baseTerm());
+        put(target, summary.truncation().sequence());
+        put(target, summary.truncation().index());
+        put(target, summary.truncation().before());
+        put(target, committed);
+        if (!promised.isNothing()) {
+            put(target, promised.certain());
+            put(target, promised.possible());
+        }
+    }
+
+    private static void put(ByteBuffer target, LogPosition position) {
+        put(target, position.index());
+        put(target, position.term());
+    }
+
+    /** Writes 7 bits in each byte, the lowest first. The highest bit of a byte says that another byte follows. */
+    private static void put(ByteBuffer target, long value) {
+        long rest = value;
+        while ((rest & ~0x7fL) != 0) {
+            target.put((byte) (rest | 0x80));
+            rest >>>= 7;
+        }
+        target.put((byte) rest);
+    }
+
+    /**
+     * Reads the next row.
+     *
+     * @throws IllegalArgumentException if the row is incomplete or has impossible values
+     */
+    static TableRow decode(ByteBuffer source) {
+        long flags = number(source);
+        long replica = number(source);
+        long sequence = number(source);
+        long unsynced = number(source);
+        GroupId group = new GroupId(number(source));
+        long folderId = number(source);
+        ByteBuffer summary = numbers(source, LogSummary.BYTES);
+        LogPosition committed = new LogPosition(number(source), number(source));
+        ByteBuffer promised = (flags & RecordHeader.PROMISED) != 0 ? numbers(source, PromisedCodec.BYTES) : null;
+        if ((flags & ~KNOWN_FLAGS) != 0
+                || unsynced < 0
+                || unsynced > sequence
+                || !LogSummary.isPossible(summary, 0)
+                || (promised != null && !PromisedCodec.isPossible(promised, 0))) {
+            throw new IllegalArgumentException("the row of group " + group + " has impossible values");
+        }
+        return new TableRow(
+                new GroupPrefix(replica, sequence, sequence - unsynced),
+                group,
+                folderId,
+                LogSummary.decode(summary, 0),
+                promised == null ? Promised.NOTHING : PromisedCodec.decode(promised, 0),
+                committed,
+                (int) flags & ~RecordHeader.PROMISED);
+    }
+
+    private static ByteBuffer numbers(ByteBuffer source, int bytes) {
+        ByteBuffer fixed = ByteBuffer.allocate(bytes);
+        while (fixed.hasRemaining()) {
+            fixed.putLong(number(source));
+        }
+        return fixed;
+    }
+
+    private static long number(ByteBuffer source) {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE && source.hasRemaining(); shift += 7) {
+            byte next = source.get();
+            value |= (next & 0x7fL) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw new IllegalArgumentException("a number in a table of groups has no end");
+    }
+}

@@ -1,0 +1,146 @@
+package io.jangada.storage.log;
+
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.format.Mark;
+import io.jangada.storage.format.SegmentHeader;
+import io.jangada.storage.segment.OpenSegment;
+import io.jangada.storage.segment.SegmentAllocator;
+import io.jangada.storage.segment.SegmentRemover;
+import io.jangada.storage.segment.SegmentTail;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects records in memory, writes them to the current segment, and continues in the next one.
+ *
+ * <p>Not thread-safe. Do not use it after it has thrown an exception.
+ */
+public final class SegmentWriter implements Closeable {
+    private final Disk disk;
+    private final SegmentAllocator allocator;
+    private final SegmentRemover remover;
+    private final SegmentBuffer buffer;
+    private final Runnable afterWrite;
+
+    private OpenSegment segment;
+    /** The offset up to which the segment is synced. */
+    private long durable;
+
+    /**
+     * Continues a segment that is durable up to this offset.
+     *
+     * @param afterWrite runs each time all records have been written to the file
+     */
+    public SegmentWriter(LogFiles files, OpenSegment segment, long end, SegmentRemover remover, Runnable afterWrite)
+            throws IOException {
+        this.disk = files.disk();
+        this.allocator = files.allocator();
+        this.remover = remover;
+        this.afterWrite = afterWrite;
+        this.segment = segment;
+        this.durable = end;
+        this.buffer = new SegmentBuffer(disk, files.bufferBytes());
+        buffer.resume(segment.file(), end);
+    }
+
+    /** Returns the header of the current segment. */
+    public SegmentHeader header() {
+        return segment.header();
+    }
+
+    /** Returns the offset of the next record. */
+    public long end() {
+        return buffer.end();
+    }
+
+    /** Returns the offset up to which the segment is synced. */
+    public long durable() {
+        return durable;
+    }
+
+    /** Returns whether the segment has room for this number of bytes and for its end. */
+    public boolean hasRoomFor(long bytes) {
+        return buffer.end() + bytes + Mark.ROOM <= segment.header().capacity();
+    }
+
+    /** Returns the memory to append to, with room for this number of bytes and a mark. May write earlier records. */
+    public ByteBuffer reserve(int bytes) throws IOException {
+        if (buffer.isFullWith(bytes)) {
+            flush();
+        }
+        buffer.reserve(bytes);
+        return buffer.bytes();
+    }
+
+    /** Returns the memory to append to. */
+    public ByteBuffer bytes() {
+        return buffer.bytes();
+    }
+
+    /** Writes all records without a sync. */
+    public void flush() throws IOException {
+        if (buffer.hasUnwritten()) {
+            write(buffer.end());
+        }
+    }
+
+    private void write(long recordsEnd) throws IOException {
+        buffer.write(segment.file(), recordsEnd, segment.header().capacity());
+        afterWrite.run();
+    }
+
+    /** Makes all records durable with one write and one sync. The next records replace the mark, if there is one. */
+    public void sync(@Nullable Mark mark) throws IOException {
+        long recordsEnd = buffer.end();
+        if (mark != null) {
+            mark.encodeAtBlock(buffer.bytes(), recordsEnd, segment.header().segmentId());
+        }
+        write(recordsEnd);
+        segment.file().force(false);
+        durable = recordsEnd;
+    }
+
+    /** Starts to prepare the next segment if this one is half full. */
+    public void prepareNext() throws IOException {
+        if (durable > segment.header().capacity() / 2) {
+            allocator.prepare();
+        }
+    }
+
+    /**
+     * Continues in a new segment that starts with these records. All earlier records must be synced, so that an
+     * interrupted write can only affect the last segment.
+     */
+    public void startNext(SegmentHeader header, ByteBuffer firstRecords) throws IOException {
+        OpenSegment next = allocator.create(header, firstRecords);
+        OpenSegment complete = segment;
+        segment = next;
+        try (DiskFile file = complete.file()) {
+            new SegmentTail(disk, file, complete.header().segmentId()).writeEnd(Mark.endBefore(header, buffer.end()));
+        }
+        remover.add(complete.header().number());
+        durable = SegmentHeader.FIRST_RECORD_AT + (long) firstRecords.remaining();
+        if (firstRecords.hasRemaining()) {
+            buffer.resume(next.file(), durable);
+        } else {
+            buffer.startAt(durable);
+        }
+    }
+
+    /** Closes the files. Discards records that are not synced. */
+    @Override
+    public void close() throws IOException {
+        try {
+            segment.file().close();
+        } finally {
+            try {
+                allocator.close();
+            } finally {
+                remover.close();
+            }
+        }
+    }
+}
