@@ -18,7 +18,7 @@ final class ServerContext {
     /** The name that clients must give. */
     final String group;
 
-    /** Whether the server serves all groups of a host. Otherwise, its one node has the id {@link GroupId#FIRST}. */
+    /** True if the server serves all groups of a host. Otherwise, its one node has the id {@link GroupId#FIRST}. */
     final boolean forHost;
 
     final RemoteLimits limits;
