@@ -33,6 +33,7 @@ public final class HostBuilder {
     /** 0 for the default. */
     private long memoryBytes;
 
+    private boolean spreadsLeaders = true;
     private @Nullable HostFolder folder;
     private @Nullable HostEnvironment customEnvironment;
 
@@ -139,6 +140,16 @@ public final class HostBuilder {
         return this;
     }
 
+    /**
+     * Sets whether this host exchanges leaderships with other hosts until each leads about as many groups. It respects
+     * priorities, and does not move a leader for 60 election timeouts after {@code transferLeadership}. The default is
+     * true. With false, the host neither gives nor takes leaderships for this purpose.
+     */
+    public HostBuilder spreadLeaders(boolean on) {
+        spreadsLeaders = on;
+        return this;
+    }
+
     /** Sets the numbers of threads. The defaults are one loop for each processor but at least 2, then 8 and 4. */
     public HostBuilder threads(WorkerPool.Sizes value) {
         threads = requireNonNull(value, "value");
@@ -182,6 +193,7 @@ public final class HostBuilder {
             boolean nests = endpoint.isCustom() && !(transport instanceof TcpTransport);
             SharedTransport shared = environment.share(self, new HostTransport(transport, nests), defaults.timing);
             opened.add(shared::close);
+            shared.spreadLeaders(spreadsLeaders);
             shared.limitMemory(memory);
             return new RaftHost(
                     new HostParts(

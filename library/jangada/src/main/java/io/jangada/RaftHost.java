@@ -17,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,7 +141,59 @@ public final class RaftHost implements AutoCloseable {
         return node.status().health() == NodeStatus.Health.CLOSED;
     }
 
-    /** Returns the groups that have data on this host, running or not, ordered by id. Start them after a restart. */
+    /** Calls {@link #startGroups(Function, BiConsumer)} with the default settings. */
+    public <R> Map<GroupId, RaftNode<R>> startGroups(Function<GroupId, ? extends StateMachine<R>> stateMachines)
+            throws IOException {
+        return startGroups(stateMachines, (group, builder) -> {});
+    }
+
+    /**
+     * Starts each of the {@link #groups} that does not run, with the members in its data. Call it after a restart.
+     *
+     * @param stateMachines creates the state machine of a group
+     * @param settings changes the builder of a group. It must not start the node
+     * @return the nodes that this call has started, ordered by id
+     * @throws IOException if any group cannot start. All others run then; {@link #node} returns them
+     */
+    public <R> Map<GroupId, RaftNode<R>> startGroups(
+            Function<GroupId, ? extends StateMachine<R>> stateMachines, BiConsumer<GroupId, Jangada<R>> settings)
+            throws IOException {
+        requireNonNull(stateMachines, "stateMachines");
+        requireNonNull(settings, "settings");
+        List<GroupId> stopped =
+                groups().stream().filter(group -> node(group).isEmpty()).toList();
+        return GroupRestart.startAll(stopped, group -> {
+            Jangada<R> builder =
+                    group(group, requireNonNull(stateMachines.apply(group), "stateMachines returned null"));
+            settings.accept(group, builder);
+            return builder;
+        });
+    }
+
+    /**
+     * Transfers all leaderships to other hosts, and keeps them away until {@link #resume}. The nodes continue as
+     * followers. They still lead groups in which no other voter can. Returns at once.
+     *
+     * @return the groups that this host still leads when no further transfer succeeds, ordered by id. The host keeps
+     *     trying to transfer them. The future never fails
+     */
+    public CompletableFuture<List<GroupId>> drain() {
+        return parts.transport().drain();
+    }
+
+    /** Ends {@link #drain}, so that this host gets leaderships again. Has no effect if it does not drain. */
+    public synchronized void resume() {
+        if (!closed) {
+            parts.transport().resume();
+        }
+    }
+
+    /** Returns whether {@link #drain} or {@link #close} keeps leaderships away from this host. */
+    public boolean isDraining() {
+        return parts.transport().isDraining();
+    }
+
+    /** Returns the groups that have data on this host, running or not, ordered by id. See {@link #startGroups}. */
     public List<GroupId> groups() {
         return parts.catalog().groups();
     }
@@ -202,7 +257,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Closes all nodes, the connections and the threads. Waits for groups that are being started or removed.
+     * {@linkplain #drain Drains} this host for at most ten seconds. Then closes all nodes, the connections and the
+     * threads. Waits for groups that are being started or removed.
      *
      * @throws IllegalStateException if a thread of the host calls this, in a callback
      */
@@ -214,7 +270,9 @@ public final class RaftHost implements AutoCloseable {
         }
         Resources all = new Resources();
         all.add(opened);
-        for (RunningNode<?> node : endChanges()) {
+        List<RunningNode<?>> running = endChanges();
+        parts.transport().drainBeforeClose();
+        for (RunningNode<?> node : running) {
             node.prepareClose();
             all.add(node::close);
         }

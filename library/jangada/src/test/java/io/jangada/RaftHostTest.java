@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,55 @@ class RaftHostTest {
         assertThat(alone(after, FIRST).propose(LINE).join()).isEqualTo("3");
         assertThatThrownBy(() -> alone(after, SECOND)).hasMessageContaining("was removed from this host");
         assertThat(alone(after, new GroupId(3)).propose(LINE).join()).isEqualTo("1");
+    }
+
+    @Test
+    void oneFactoryRestartsAllGroupsEvenIfOneFails() throws IOException {
+        RaftHost before = start(builder());
+        alone(before, FIRST).propose(LINE).join();
+        alone(before, SECOND).propose(LINE).join();
+        before.close();
+        RaftHost host = start(builder());
+
+        assertThatThrownBy(() -> host.startGroups(group -> {
+                    if (group.equals(FIRST)) {
+                        throw new IllegalStateException("no machine");
+                    }
+                    return new Lines();
+                }))
+                .hasMessageContainingAll("1 of 2 groups: [1]", "no machine");
+        assertThat(host.node(SECOND)).isPresent();
+
+        Map<GroupId, RaftNode<String>> started =
+                host.startGroups(group -> new Lines(), (group, builder) -> builder.requestTimeout(LONG));
+        assertThat(started).containsOnlyKeys(FIRST);
+        assertThat(started.values())
+                .allSatisfy(node -> assertThat(node.propose(LINE).join()).isEqualTo("2"));
+    }
+
+    @Test
+    void aDrainedHostLeadsOnlyTheGroupsThatHaveNoOtherVoter() throws IOException {
+        LocalNetwork network = new LocalNetwork();
+        List<String> addresses = List.of("one:1", "two:1");
+        for (int id = 1; id <= 2; id++) {
+            RaftHost host = start(RaftHost.builder()
+                    .self(NodeId.of(id), addresses.get(id - 1))
+                    .inMemory()
+                    .network(network));
+            startMember(host, id, addresses, FIRST);
+        }
+        RaftNode<?> node = hosts.get(0).node(FIRST).orElseThrow();
+        node.readBarrier().join();
+        RaftHost leader = hosts.get(node.status().raft().leads() ? 0 : 1);
+        alone(leader, SECOND).readBarrier().join();
+
+        assertThat(leader.drain().join()).containsExactly(SECOND);
+        assertThat(leader.isDraining()).isTrue();
+        leader.resume();
+        assertThat(leader.isDraining()).isFalse();
+
+        leader.drain().thenRun(leader::close).join();
+        assertThat(leader.drain().join()).isEmpty();
     }
 
     @Test

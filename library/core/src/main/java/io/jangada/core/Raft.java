@@ -18,6 +18,7 @@ import io.jangada.core.role.Roles;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -233,5 +234,20 @@ public final class Raft {
      */
     public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
         return roles.checkIdle(inContact, nowNanos);
+    }
+
+    /**
+     * Sets the nodes whose hosts want no leadership. A leader does not choose them as its successor, whatever their
+     * priority is, and this node stands for election last if it is one of them. Safety does not depend on the set.
+     *
+     * @param nodes immutable
+     */
+    public void setDraining(Set<NodeId> nodes) {
+        roles.setDraining(nodes);
+    }
+
+    /** Returns whether the disk has enough free space for this node to accept commands as a leader. */
+    public boolean hasAmpleSpace() {
+        return roles.hasAmpleSpace();
     }
 }

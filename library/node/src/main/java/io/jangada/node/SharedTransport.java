@@ -13,12 +13,15 @@ import io.jangada.node.host.GroupTransport;
 import io.jangada.node.host.HostHeartbeats;
 import io.jangada.node.host.HostMembers;
 import io.jangada.node.host.HostedGroups;
+import io.jangada.node.host.LeaderPlacement;
 import io.jangada.node.thread.SharedThreads;
 import io.jangada.node.thread.WorkerRunner;
 import io.jangada.node.thread.WorkerThread;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Shares a transport and its heartbeats between the groups of a process. While a node with the transport
@@ -35,12 +38,14 @@ public final class SharedTransport implements AutoCloseable {
     private final HostedGroups groups;
     private final HostHeartbeats heartbeats;
     private final HostMembers members;
+    private final LeaderPlacement leaders;
     private volatile List<WorkerRunner> runners = List.of();
 
     private SharedTransport(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
         this.transport = transport;
         this.groups = new HostedGroups(clock.nanoTime());
         this.heartbeats = new HostHeartbeats(self, transport, timing, clock, groups, seed);
+        this.leaders = new LeaderPlacement(heartbeats, groups, seed);
         this.members = new HostMembers(hosts -> {
             transport.members(HOST_GROUP, Membership.ofVoters(hosts));
             heartbeats.members(hosts.keySet());
@@ -55,6 +60,7 @@ public final class SharedTransport implements AutoCloseable {
         shared.runners = List.of(
                 pool.threads.runnerFor(shared.groups, SharedThreads.Kind.LOOP, clock),
                 pool.threads.runnerFor(shared.groups.journal(), SharedThreads.Kind.DISK, clock),
+                pool.threads.runnerFor(shared.leaders, SharedThreads.Kind.LOOP, clock),
                 new WorkerThread(shared.heartbeats, clock, "jangada-" + self + "-heartbeats"));
         shared.runners.forEach(WorkerRunner::start);
         return shared;
@@ -70,9 +76,9 @@ public final class SharedTransport implements AutoCloseable {
                 requireNonNull(self, "self"), transport, requireNonNull(timing, "timing"), clock, seed);
     }
 
-    /** Returns the workers that send the heartbeats, check the groups and write their shared log. */
+    /** Returns the workers that send the heartbeats, check the groups, write their log and move their leaders. */
     public List<Worker> workers() {
-        return List.of(heartbeats, groups, groups.journal());
+        return List.of(heartbeats, groups, groups.journal(), leaders);
     }
 
     /** Returns the transport for the node of a group. Close it after the node, and before the group starts again. */
@@ -98,6 +104,39 @@ public final class SharedTransport implements AutoCloseable {
         return groups.idleGroups();
     }
 
+    /** Sets whether this host exchanges leaderships with others until each has as many. The default is false. */
+    public void spreadLeaders(boolean on) {
+        leaders.spread(on);
+    }
+
+    /**
+     * Transfers all leaderships to other hosts, and keeps them away until {@link #resume}. The future has the groups
+     * that no other voter has taken over, and never fails.
+     */
+    public CompletableFuture<List<GroupId>> drain() {
+        CompletableFuture<List<GroupId>> done = leaders.drain();
+        // A dependent action may block, or close the host. So it must not run on a thread of the loops.
+        return runners.isEmpty() ? done : done.thenApplyAsync(Function.identity());
+    }
+
+    /** Starts {@link #drain}. If this object has threads, waits for it, at most ten seconds. Ignores interrupts. */
+    public void drainBeforeClose() {
+        CompletableFuture<List<GroupId>> done = leaders.drain();
+        if (!runners.isEmpty()) {
+            done.completeOnTimeout(List.of(), 10, TimeUnit.SECONDS).join();
+        }
+    }
+
+    /** Ends {@link #drain}. */
+    public void resume() {
+        leaders.resume();
+    }
+
+    /** Returns whether {@link #drain} is in force. */
+    public boolean isDraining() {
+        return leaders.isDraining();
+    }
+
     /** Stops the heartbeats. */
     @Override
     public void close() {
@@ -105,5 +144,6 @@ public final class SharedTransport implements AutoCloseable {
             runner.stop();
             runner.awaitEnd(TimeUnit.SECONDS.toNanos(1));
         }
+        leaders.close();
     }
 }

@@ -18,6 +18,7 @@ public final class ExtensionCodec {
     private static final long REMOVAL_ID = 0;
     private static final long FOUNDING_ID = -1;
     private static final long REPLICA_ID = -2;
+    private static final long TRANSFER_ID = -3;
     private static final long HEARTBEAT_ID = 0;
 
     /** The {@code readIndex} that stands for {@link Finding#REJECTED}. */
@@ -37,6 +38,8 @@ public final class ExtensionCodec {
             return envelope.with(encode(envelope.message()));
         } else if (message instanceof ReplicaNotice notice) {
             return new ReadIndexRequest(notice.from(), notice.to(), NO_TERM, REPLICA_ID);
+        } else if (message instanceof TransferNotice notice) {
+            return new ReadIndexRequest(notice.from(), notice.to(), NO_TERM, TRANSFER_ID);
         } else if (message instanceof RemovalQuery query) {
             return new ReadIndexRequest(query.from(), query.to(), NO_TERM, REMOVAL_ID);
         } else if (message instanceof RemovalReport report) {
@@ -76,6 +79,8 @@ public final class ExtensionCodec {
             return new FoundingQuery(request.from(), request.to());
         } else if (request.requestId() == REPLICA_ID) {
             return new ReplicaNotice(request.from(), request.to());
+        } else if (request.requestId() == TRANSFER_ID) {
+            return new TransferNotice(request.from(), request.to());
         }
         return request;
     }

@@ -16,6 +16,7 @@ public sealed interface ExtensionMessage extends Message
                 FoundingQuery,
                 FoundingReport,
                 HostHeartbeat,
+                TransferNotice,
                 ReplicaNotice,
                 ReplicaMessage {
 

@@ -13,6 +13,7 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.LogPosition;
+import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
@@ -27,6 +28,7 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * the current time and the effects of the step.
  */
 final class Context {
+    /** A draining node stands for election after all others, which wait for at most two turns. */
+    private static final int DRAINING_TURNS = 3;
+
     RaftConfig config;
     final RaftLog log;
     final WriteStream writes;
@@ -48,6 +53,9 @@ final class Context {
     final Replicas replicas = new Replicas(this);
     final DiskMonitor disk;
     final FollowerLease followerLease;
+    /** The nodes whose hosts want no leadership. */
+    Set<NodeId> draining = Set.of();
+
     private HardState hardState;
     private boolean stopped;
     /** The end of the log with which this node has rejected a candidate of another history; null if it has not. */
@@ -310,6 +318,15 @@ final class Context {
     // Elections
 
     /**
+     * Returns the priority of a member. A peer on a draining host should not lead. This node keeps its own priority,
+     * because its host chooses the successor.
+     */
+    int priorityOf(NodeId node) {
+        int priority = membership().infoOf(node).priority();
+        return draining.contains(node) && !node.equals(self()) ? Math.min(priority, MemberInfo.NEVER_LEADS) : priority;
+    }
+
+    /**
      * Returns whether this node may start an election now. Its priority does not matter: it may have the longest log.
      */
     boolean mayStartElection() {
@@ -356,11 +373,14 @@ final class Context {
         int lowestAbove = Integer.MAX_VALUE;
         int highest = own;
         for (NodeId voter : current.voters()) {
-            int priority = current.infoOf(voter).priority();
+            int priority = priorityOf(voter);
             lowestAbove = priority > own ? Math.min(lowestAbove, priority) : lowestAbove;
             highest = Math.max(highest, priority);
         }
         int turns = highest == own ? 0 : own < 0 && lowestAbove < highest ? 2 : 1;
+        if (draining.contains(self()) && !isOnlyVoter()) {
+            turns = DRAINING_TURNS;
+        }
         return timer.electionTimeoutNanos() + turns * config.timing().electionTimeoutMinNanos();
     }
 

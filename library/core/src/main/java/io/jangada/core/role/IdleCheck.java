@@ -55,9 +55,7 @@ final class IdleCheck {
                     && membership.isMember(node)
                     && peer.unheardForNanos() >= context.config.timing().electionTimeoutMaxNanos();
         }
-        boolean shouldLead = membership.isVoter(node)
-                && membership.infoOf(node).priority()
-                        > membership.infoOf(context.self()).priority();
+        boolean shouldLead = membership.isVoter(node) && context.priorityOf(node) > context.priorityOf(context.self());
         return rounds.answeredRound(node) > completeAtRound.computeIfAbsent(node, key -> rounds.latestRound())
                 && !shouldLead
                 && !membership.promotions().containsKey(node);

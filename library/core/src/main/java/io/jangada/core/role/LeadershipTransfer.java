@@ -202,7 +202,7 @@ final class LeadershipTransfer {
     }
 
     private int priorityOf(NodeId node) {
-        return context.membership().infoOf(node).priority();
+        return context.priorityOf(node);
     }
 
     private boolean isBetter(NodeId one, NodeId other) {

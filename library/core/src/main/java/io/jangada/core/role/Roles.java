@@ -18,6 +18,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -198,6 +199,14 @@ public final class Roles {
 
     public void contact(NodeId peer, long atNanos) {
         transitions.role().contact(peer, atNanos);
+    }
+
+    public void setDraining(Set<NodeId> nodes) {
+        context.draining = nodes;
+    }
+
+    public boolean hasAmpleSpace() {
+        return context.disk.space().isAmple();
     }
 
     public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {

@@ -14,6 +14,7 @@ import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.message.TimeoutNow;
+import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.Membership;
@@ -47,7 +48,7 @@ final class SenderFilter {
 
     /** @param raisesTerm whether the message has a higher term than this node */
     boolean accepts(Message message, boolean raisesTerm) {
-        if (!isForThisNode(context, message) || message instanceof HostHeartbeat) {
+        if (!isForThisNode(context, message) || message instanceof HostHeartbeat || message instanceof TransferNotice) {
             return false;
         }
         Membership membership = context.membership();

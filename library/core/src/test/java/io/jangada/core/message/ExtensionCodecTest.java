@@ -53,6 +53,7 @@ class ExtensionCodecTest {
                         new FoundingReport(A, B, Finding.REJECTED),
                         new ReadIndexResponse(A, B, 0, -1, true, 1),
                         "FoundingReport REJECTED"),
+                new Sample(new TransferNotice(A, B), new ReadIndexRequest(A, B, 0, -3), "TransferNotice"),
                 new Sample(new ReplicaNotice(A, B), new ReadIndexRequest(A, B, 0, -2), "ReplicaNotice"),
                 new Sample(
                         new HostHeartbeat(A, B, 258, -3, null),

@@ -49,6 +49,11 @@ final class GroupContacts {
         return row;
     }
 
+    /** Returns the membership of the latest {@link #publish}. Thread-safe. */
+    Membership membership() {
+        return membership;
+    }
+
     /** Removes the row until the next {@link #publish}. Thread-safe. */
     void withdraw() {
         if (row != null) {

@@ -27,6 +27,7 @@ public final class GroupTransport implements Transport {
     private final HostedGroups groups;
     private final HostMembers members;
     private final GroupContacts contacts;
+    private final GroupLeadership leadership;
 
     public GroupTransport(
             GroupId id, Transport transport, HostedGroups groups, HostHeartbeats heartbeats, HostMembers members) {
@@ -35,6 +36,7 @@ public final class GroupTransport implements Transport {
         this.groups = groups;
         this.members = members;
         this.contacts = new GroupContacts(id, groups, heartbeats);
+        this.leadership = new GroupLeadership(id, transport, heartbeats, contacts);
     }
 
     public HostMemory memory() {
@@ -45,7 +47,8 @@ public final class GroupTransport implements Transport {
     public LoopTimers timersFor(Raft raft, Inbox<?> inbox, Journal journal, LoopReports reports, LoopMeter meter) {
         journal.measureOnRequest(groups::spaceIsLow);
         journal.joinIfShared(groups.journal());
-        HostedLoop hosted = new HostedLoop(raft, contacts, inbox, journal, reports, meter);
+        leadership.attach(inbox);
+        HostedLoop hosted = new HostedLoop(raft, contacts, leadership, inbox, journal, reports, meter);
         groups.add(id, hosted);
         contacts.publish(raft.status());
         return hosted;
@@ -56,9 +59,10 @@ public final class GroupTransport implements Transport {
         transport.register(id, new ForwardingReceiver(receiver) {
             @Override
             public void receive(Message message) {
+                Message content = ExtensionCodec.decode(ReplicaMessage.unwrap(message));
                 // A node that is about to found the group must get an answer, especially if it is not a member.
-                boolean founds = ExtensionCodec.decode(ReplicaMessage.unwrap(message)) instanceof FoundingQuery;
-                if (founds || contacts.accepts(message.from())) {
+                if (content instanceof FoundingQuery || contacts.accepts(message.from())) {
+                    leadership.observe(content);
                     receiver.receive(message);
                 }
             }

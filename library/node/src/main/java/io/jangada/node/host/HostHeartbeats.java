@@ -11,6 +11,7 @@ import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,9 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
+    /** @param version the first version of the table with this policy */
+    private record Announced(LeaderPolicy policy, long version) {}
+
     private final NodeId self;
     private final Transport transport;
     private final Timing timing;
@@ -35,7 +39,11 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     private volatile Set<NodeId> members = Set.of();
     private Map<Long, GroupRow> table = Map.of();
     private List<GroupId> withoutLeader = List.of();
-    private long version;
+    private volatile LeaderPolicy policy = LeaderPolicy.PASSIVE;
+    private volatile Announced announced = new Announced(LeaderPolicy.PASSIVE, 0);
+    private volatile Set<NodeId> draining = Set.of();
+    private volatile int leaders;
+    private volatile long version;
     private long nextNanos;
 
     /** @param seed must differ between runs, so that no peer keeps the table of the previous run */
@@ -56,7 +64,82 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     }
 
     private PeerHost add(NodeId host) {
-        return peers.computeIfAbsent(host, key -> new PeerHost(groups::wake));
+        return peers.computeIfAbsent(host, key -> new PeerHost(key, this::rowChanged));
+    }
+
+    private void rowChanged(GroupId group) {
+        if (group.equals(GROUP)) {
+            updateDraining();
+        } else {
+            groups.wake(group);
+        }
+    }
+
+    /** Sets the policy that the following heartbeats report. Thread-safe. */
+    void announce(LeaderPolicy next) {
+        if (policy != next) {
+            policy = next;
+            groups.rowChanged();
+            updateDraining();
+        }
+    }
+
+    private synchronized void updateDraining() {
+        Set<NodeId> next = new HashSet<>(peersWith(LeaderPolicy.DRAINS));
+        if (policy == LeaderPolicy.DRAINS) {
+            next.add(self);
+        }
+        boolean anyResumed = !next.containsAll(draining);
+        draining = Set.copyOf(next);
+        if (anyResumed) {
+            // That host may have a higher priority than an idle leader.
+            groups.wakeLeaders();
+        }
+    }
+
+    /** Returns the hosts that want no leadership, which can include this one. Thread-safe. */
+    Set<NodeId> draining() {
+        return draining;
+    }
+
+    /** Returns the other hosts that report this policy. Thread-safe. */
+    List<NodeId> peersWith(LeaderPolicy wanted) {
+        return peers.entrySet().stream()
+                .filter(peer -> peer.getValue().policy() == wanted)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns whether each running host that could transfer a leadership to this one knows the policy. Thread-safe. */
+    boolean isPolicyKnown() {
+        Announced latest = announced;
+        for (NodeId host : members) {
+            PeerHost peer = peers.get(host);
+            boolean mustKnow = peer != null && !peer.isSilent() && peer.policy() != LeaderPolicy.DRAINS;
+            if (peer != null
+                    && mustKnow
+                    && (latest.policy() != policy || !peer.hasAcknowledged(latest.version(), version))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the number of groups that this host led at its latest heartbeat. Thread-safe. */
+    int leaders() {
+        return leaders;
+    }
+
+    NodeId self() {
+        return self;
+    }
+
+    Timing timing() {
+        return timing;
+    }
+
+    long nanoTime() {
+        return clock.nanoTime();
     }
 
     /** Returns null for an unknown host. Thread-safe. */
@@ -70,12 +153,7 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + timing.heartbeatIntervalNanos();
             if (groups.takeChange()) {
-                table = groups.table();
-                withoutLeader = table.entrySet().stream()
-                        .filter(row -> row.getValue().leader().isNone())
-                        .map(row -> new GroupId(row.getKey()))
-                        .toList();
-                version++;
+                updateTable();
             }
             boolean alive = groups.loopsRun(nowNanos);
             members.stream().filter(id -> !id.equals(self)).forEach(this::add);
@@ -90,6 +168,22 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
             });
         }
         return nextNanos;
+    }
+
+    private void updateTable() {
+        table = groups.table();
+        withoutLeader = table.entrySet().stream()
+                .filter(row -> row.getValue().leader().isNone())
+                .map(row -> new GroupId(row.getKey()))
+                .toList();
+        leaders = PeerHost.leadersIn(table, self);
+        long next = version + 1;
+        version = next;
+        LeaderPolicy current = policy;
+        current.addTo(table);
+        if (announced.policy() != current) {
+            announced = new Announced(current, next);
+        }
     }
 
     /**

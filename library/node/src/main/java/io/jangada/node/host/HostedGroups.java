@@ -6,6 +6,7 @@ import io.jangada.node.Worker;
 import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ public final class HostedGroups implements Worker {
     private final HostMemory memory = new HostMemory();
     private final SharedJournal journal = new SharedJournal();
     private volatile long nextNanos;
+    private volatile boolean lacksSpace;
     private long passes;
 
     public HostedGroups(long nowNanos) {
@@ -59,6 +61,23 @@ public final class HostedGroups implements Worker {
         if (loop != null) {
             loop.wake();
         }
+    }
+
+    void wakeLeaders() {
+        led().forEach(GroupLeadership::wake);
+    }
+
+    /** Returns the groups that this host leads, in an order that depends only on their ids. */
+    List<GroupLeadership> led() {
+        return loops.values().stream()
+                .map(HostedLoop::leadership)
+                .filter(GroupLeadership::leads)
+                .toList();
+    }
+
+    /** Returns whether a group had too little disk space at the latest check. */
+    boolean lacksSpace() {
+        return lacksSpace;
     }
 
     void rowChanged() {
@@ -98,12 +117,15 @@ public final class HostedGroups implements Worker {
             boolean all = spaceLow.getAndSet(false);
             // The groups usually share a disk, so they take turns to measure it.
             long turn = passes++ % Math.max(1, loops.size());
+            boolean anyLacksSpace = false;
             for (HostedLoop loop : loops.values()) {
+                anyLacksSpace |= loop.lacksSpace();
                 loop.check();
                 if (all || turn-- == 0) {
                     loop.measureSpace();
                 }
             }
+            lacksSpace = anyLacksSpace;
         }
         return nextNanos;
     }

@@ -25,6 +25,7 @@ final class HostedLoop extends LoopTimers {
     private static final long ROUND_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final GroupContacts contacts;
+    private final GroupLeadership leadership;
     private final Inbox<?> inbox;
     private final Journal journal;
     private final LoopReports reports;
@@ -32,6 +33,7 @@ final class HostedLoop extends LoopTimers {
     private final ObjLongConsumer<NodeId> onContact = this::contact;
 
     private volatile boolean idle;
+    private volatile boolean lacksSpace;
     private long turns;
     /** The number of the turn that runs; 0 between turns. */
     private volatile long runningTurn;
@@ -39,9 +41,16 @@ final class HostedLoop extends LoopTimers {
     private long checkedTurn;
 
     HostedLoop(
-            Raft raft, GroupContacts contacts, Inbox<?> inbox, Journal journal, LoopReports reports, LoopMeter meter) {
+            Raft raft,
+            GroupContacts contacts,
+            GroupLeadership leadership,
+            Inbox<?> inbox,
+            Journal journal,
+            LoopReports reports,
+            LoopMeter meter) {
         super(raft);
         this.contacts = contacts;
+        this.leadership = leadership;
         this.inbox = inbox;
         this.journal = journal;
         this.reports = reports;
@@ -51,6 +60,7 @@ final class HostedLoop extends LoopTimers {
     @Override
     public void turnStarts() {
         runningTurn = ++turns;
+        raft.setDraining(leadership.drainingHosts());
         contacts.refresh(onContact);
     }
 
@@ -66,6 +76,10 @@ final class HostedLoop extends LoopTimers {
     public boolean isTickDue(RaftStatus status, long nowNanos) {
         if (contacts.publish(status)) {
             contacts.refresh(onContact);
+        }
+        leadership.runTurn(raft, status, nowNanos);
+        if (lacksSpace == raft.hasAmpleSpace()) {
+            lacksSpace = !lacksSpace;
         }
         long overdueNanos = nowNanos - raft.nextDeadline();
         if (status.leads()) {
@@ -115,6 +129,15 @@ final class HostedLoop extends LoopTimers {
     /** Thread-safe. */
     boolean isIdle() {
         return idle && row() != null;
+    }
+
+    GroupLeadership leadership() {
+        return leadership;
+    }
+
+    /** Thread-safe. */
+    boolean lacksSpace() {
+        return lacksSpace;
     }
 
     /** Makes the loop run a turn. Thread-safe. */

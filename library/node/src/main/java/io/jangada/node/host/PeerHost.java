@@ -16,10 +16,13 @@ final class PeerHost {
     /** After a pause of this process, the heartbeats that wait in the socket get this many intervals to arrive. */
     private static final int MIN_MISSED = 3;
 
+    private final NodeId id;
     private final Consumer<GroupId> changed;
     /** Empty while the host is silent. */
     private volatile Map<Long, GroupRow> table = Map.of();
 
+    private volatile LeaderPolicy policy = LeaderPolicy.PASSIVE;
+    private volatile int leaders;
     private volatile long heardAtNanos;
     private long version;
     private long acknowledged;
@@ -30,7 +33,8 @@ final class PeerHost {
     private boolean awaitsAnswer;
 
     /** @param changed gets each group whose row has changed */
-    PeerHost(Consumer<GroupId> changed) {
+    PeerHost(NodeId id, Consumer<GroupId> changed) {
+        this.id = id;
         this.changed = changed;
     }
 
@@ -38,6 +42,25 @@ final class PeerHost {
     @Nullable
     GroupRow row(GroupId group) {
         return table.get(group.value());
+    }
+
+    LeaderPolicy policy() {
+        return policy;
+    }
+
+    /** Returns the number of groups that the host leads. */
+    int leaders() {
+        return leaders;
+    }
+
+    static int leadersIn(Map<Long, GroupRow> table, NodeId host) {
+        return (int)
+                table.values().stream().filter(row -> row.leader().equals(host)).count();
+    }
+
+    /** Returns whether the host has one of these versions of this host's table. */
+    synchronized boolean hasAcknowledged(long fromVersion, long toVersion) {
+        return fromVersion <= acknowledged && acknowledged <= toVersion;
     }
 
     long heardAtNanos() {
@@ -77,6 +100,8 @@ final class PeerHost {
         Map<Long, GroupRow> previous = table;
         version = newVersion;
         table = next;
+        policy = LeaderPolicy.in(next);
+        leaders = leadersIn(next, id);
         next.forEach((group, row) -> {
             if (!row.equals(previous.get(group))) {
                 changed.accept(new GroupId(group));

@@ -62,6 +62,7 @@ final class VirtualHosts {
     /** The hosts whose connections each node reports. */
     List<Integer> connected = ALL;
 
+    boolean spreads;
     int maxDelayMillis;
     long groupMessages;
     long hostBytes;
@@ -102,7 +103,12 @@ final class VirtualHosts {
         SharedTransport shared = SharedTransport.assemble(
                 NodeId.of(host), new Wire(host), Timing.DEFAULT, () -> nowNanos, random.nextLong());
         shared.workers().forEach(worker -> tasks.add(new Task(new Place(host, 0), worker)));
+        shared.spreadLeaders(spreads);
         return shared;
+    }
+
+    SharedTransport host(long host) {
+        return requireNonNull(hosts.get(host));
     }
 
     void stop(long host, long group) {

@@ -1,0 +1,118 @@
+package io.jangada.node.host;
+
+import io.jangada.core.message.GroupRow;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.host.GroupLeadership.Move;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The leadership transfers that a host has started, and those that have failed recently. Not thread-safe. */
+final class LeaderMoves {
+    /** Each transfer is an election. The limit leaves the disks and the loops time for the other groups. */
+    private static final int MAX_OPEN = 256;
+
+    /**
+     * A transfer that times out has blocked its group for an election timeout. The next one waits for this many
+     * timeouts, except for the second attempt of a drain.
+     */
+    private static final int PAUSE = 30;
+
+    private record Failure(NodeId target, long term, int timeouts, long atNanos) {}
+
+    private final HostHeartbeats heartbeats;
+    private final long timeoutNanos;
+    private final Map<GroupLeadership, Move> open = new LinkedHashMap<>();
+    private final Map<NodeId, Integer> openByTarget = new HashMap<>();
+    private final Map<GroupLeadership, Failure> failures = new LinkedHashMap<>();
+
+    LeaderMoves(HostHeartbeats heartbeats) {
+        this.heartbeats = heartbeats;
+        this.timeoutNanos = heartbeats.timing().electionTimeoutMaxNanos();
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+
+    boolean isFull() {
+        return open.size() >= MAX_OPEN;
+    }
+
+    boolean isOpen(GroupLeadership group) {
+        return open.containsKey(group);
+    }
+
+    /** Returns the number of groups that another host leads when the open transfers have succeeded. */
+    int leadersOf(NodeId host) {
+        PeerHost peer = heartbeats.peer(host);
+        return (peer == null ? 0 : peer.leaders()) + openByTarget.getOrDefault(host, 0);
+    }
+
+    /** Returns the voters that may lead a group and whose hosts run it and do not drain. */
+    List<NodeId> successorsOf(GroupLeadership group) {
+        Membership members = group.membership();
+        return members.voters().stream()
+                .filter(voter -> members.infoOf(voter).priority() >= 0 && runsAndStays(voter, group))
+                .toList();
+    }
+
+    private boolean runsAndStays(NodeId host, GroupLeadership group) {
+        PeerHost peer = heartbeats.peer(host);
+        return peer != null && peer.policy() != LeaderPolicy.DRAINS && peer.row(group.group()) != null;
+    }
+
+    /** Returns whether the latest transfer of this leader went to this target and failed. */
+    boolean hasFailed(GroupLeadership group, NodeId target) {
+        Failure failure = failures.get(group);
+        return failure != null && failure.target().equals(target);
+    }
+
+    /** Returns whether a group must not start another transfer yet. */
+    boolean pauses(GroupLeadership group, boolean urgent, long nowNanos) {
+        Failure failure = failures.get(group);
+        return failure != null
+                && failure.timeouts() > (urgent ? 1 : 0)
+                && nowNanos - failure.atNanos() < PAUSE * timeoutNanos;
+    }
+
+    void start(GroupLeadership group, NodeId target, boolean urgent, long nowNanos) {
+        GroupRow row = group.row();
+        if (row != null) {
+            open.put(group, group.move(target, row.term(), urgent, nowNanos));
+            openByTarget.merge(target, 1, Integer::sum);
+        }
+    }
+
+    /** Removes the transfers that have ended, and the failures of leaderships that have ended. */
+    void update(long nowNanos) {
+        open.entrySet().removeIf(move -> hasEnded(move.getKey(), move.getValue(), nowNanos));
+        openByTarget.clear();
+        open.values().forEach(move -> openByTarget.merge(move.target, 1, Integer::sum));
+        failures.entrySet().removeIf(failure -> {
+            GroupRow row = failure.getKey().row();
+            return row == null || row.term() != failure.getValue().term();
+        });
+    }
+
+    /** A successful transfer ends only when the count of the new leader's host includes it. */
+    private boolean hasEnded(GroupLeadership group, Move move, long nowNanos) {
+        GroupRow own = group.row();
+        if (own == null) {
+            return true;
+        }
+        boolean declined = move.declined;
+        if (declined || nowNanos - move.startNanos >= timeoutNanos + timeoutNanos / 4) {
+            Failure previous = failures.get(group);
+            int timeouts = (previous == null ? 0 : previous.timeouts()) + (declined ? 0 : 1);
+            long atNanos = declined && previous != null ? previous.atNanos() : nowNanos;
+            failures.put(group, new Failure(move.target, move.term, timeouts, atNanos));
+            return true;
+        }
+        PeerHost leader = heartbeats.peer(own.leader());
+        GroupRow other = leader == null ? null : leader.row(group.group());
+        return other != null && own.hasSameLeader(other);
+    }
+}
