@@ -41,7 +41,7 @@ class GroupCatalogTest {
                 catalog.remove(MOVES);
             }
         }
-        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+        try (SegmentedLog log = SegmentedLog.openCatalog(disk, OWNER, OPTIONS)) {
             assertThat(log.recovered().lastIndex() - log.recovered().firstIndex())
                     .isLessThan(1_100);
         }
