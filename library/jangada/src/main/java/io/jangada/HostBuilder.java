@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class HostBuilder {
     private final PeerSettings endpoint = new PeerSettings();
     private final NodeSettings defaults = NodeSettings.forManyGroups();
-    /** 0 for the default. */
-    private int segmentBytes;
+    private LogOptions logOptions = LogOptions.DEFAULT.withSegmentBytes(16 << 20);
 
     private WorkerPool.Sizes threads =
             new WorkerPool.Sizes(Math.max(2, Runtime.getRuntime().availableProcessors()), 8, 4);
@@ -132,11 +131,11 @@ public final class HostBuilder {
     }
 
     /**
-     * Sets the size of a file of the log that the groups share. The default is 16 MiB, and 1 MiB in memory. The files
-     * have at least 32 KiB. Larger files need fewer syncs but more space.
+     * Sets the size of a file of the log that the groups share. The default is 16 MiB. A file has at least 32 KiB, and
+     * in memory at most 1 MiB. Larger files need fewer syncs but more space.
      */
     public HostBuilder segmentBytes(int bytes) {
-        segmentBytes = LogOptions.DEFAULT.withSegmentBytes(bytes).segmentBytes();
+        logOptions = logOptions.withSegmentBytes(bytes);
         return this;
     }
 
@@ -237,13 +236,12 @@ public final class HostBuilder {
 
     private LogOptions logOptions(HostEnvironment environment) {
         boolean onDisk = customEnvironment == null && folder instanceof HostFolder.OnDisk;
-        LogOptions usual = LogOptions.DEFAULT;
         return new LogOptions(
-                segmentBytes != 0 ? segmentBytes : onDisk ? 16 << 20 : 1 << 20,
-                usual.writeBufferBytes(),
-                usual.spareSegments(),
+                onDisk ? logOptions.segmentBytes() : Math.min(1 << 20, logOptions.segmentBytes()),
+                logOptions.writeBufferBytes(),
+                logOptions.spareSegments(),
                 environment::newIncarnation,
-                onDisk ? usual.preparer() : Runnable::run,
-                usual.reserveBytes());
+                onDisk ? logOptions.preparer() : Runnable::run,
+                logOptions.reserveBytes());
     }
 }

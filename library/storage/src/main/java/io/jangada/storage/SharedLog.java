@@ -119,7 +119,12 @@ public final class SharedLog implements Closeable {
 
     /** Returns the size of the log and its counters. Never waits for the disk. */
     public SharedLogUsage usage() {
-        return writer.usage();
+        return new SharedLogUsage(
+                writer.syncs(),
+                writer.writtenBytes(),
+                writer.diskBytes(),
+                writer.movedRecords(),
+                writer.removedSegments());
     }
 
     /** Opens a group as {@link #open(GroupId, Disk, long)} does, with the reserve of this log. */

@@ -5,7 +5,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Promised;
 import io.jangada.core.step.WriteBatch;
-import io.jangada.storage.SharedLogUsage;
 import io.jangada.storage.file.Blocks;
 import io.jangada.storage.file.Zeros;
 import io.jangada.storage.format.GroupPrefix;
@@ -34,7 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Appends the records of all groups to the segments of a shared log. Each write ends with a {@link GroupTable} that
  * starts in a new block, and each segment starts with a complete one.
  *
- * <p>Not thread-safe, except for {@link #usage}. Do not use the writer after an operation of the disk has failed.
+ * <p>Not thread-safe, except for the counters. Do not use the writer after an operation of the disk has failed.
  */
 public final class SharedWriter implements Closeable {
     /** A segment has room for this number of complete tables, even if that exceeds the usual size. */
@@ -79,14 +78,25 @@ public final class SharedWriter implements Closeable {
         return List.copyOf(tables.replicas());
     }
 
-    /** Returns the counters of this log. Thread-safe. */
-    public SharedLogUsage usage() {
-        return new SharedLogUsage(
-                syncs.get(),
-                writtenBytes.get(),
-                reclaimer.segmentBytes() + files.spares().bytes(),
-                reclaimer.movedRecords(),
-                reclaimer.removedSegments());
+    public long syncs() {
+        return syncs.get();
+    }
+
+    public long writtenBytes() {
+        return writtenBytes.get();
+    }
+
+    /** Returns the length of all segments, including spare ones. */
+    public long diskBytes() {
+        return reclaimer.segmentBytes() + files.spares().bytes();
+    }
+
+    public long movedRecords() {
+        return reclaimer.movedRecords();
+    }
+
+    public long removedSegments() {
+        return reclaimer.removedSegments();
     }
 
     /** Adds an empty replica. Recovery discards it until it is {@linkplain #publish published}. */

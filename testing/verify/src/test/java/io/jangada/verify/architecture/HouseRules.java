@@ -59,7 +59,7 @@ final class HouseRules {
      */
     static final List<Set<String>> STORAGE_ORDER = List.of(
             Set.of("io.jangada.storage"),
-            Set.of("io.jangada.storage.inspect", "io.jangada.storage.snapshot"),
+            Set.of("io.jangada.storage.inspect", "io.jangada.storage.shared", "io.jangada.storage.snapshot"),
             Set.of("io.jangada.storage.log"),
             Set.of("io.jangada.storage.recovery"),
             Set.of("io.jangada.storage.index", "io.jangada.storage.segment"),

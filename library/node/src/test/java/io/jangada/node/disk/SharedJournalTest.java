@@ -1,0 +1,99 @@
+package io.jangada.node.disk;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogState;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.node.observe.Meters;
+import io.jangada.node.request.Inbox;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SharedJournalTest implements Clock {
+    private static final long MILLIS = 1_000_000;
+
+    private final SharedJournal shared = new SharedJournal();
+    private final List<String> calls = new ArrayList<>();
+    private long nowNanos;
+
+    @Override
+    public long nanoTime() {
+        return nowNanos;
+    }
+
+    private Journal started(String name) {
+        Journal journal = new Journal(new RecordingLog(name, calls), new Inbox<>(16, null), new Meters(this), this);
+        journal.joinIfShared(shared);
+        requireNonNull(journal.sharedRunner()).start();
+        return journal;
+    }
+
+    private static WriteBatch batch() {
+        return new WriteBatch(1, null, WriteBatch.KEEP_ALL, List.of(Entry.noOp(1, 1)));
+    }
+
+    @Test
+    void allWaitingGroupsWriteBeforeTheFirstSyncs() {
+        started("a").submit(batch());
+        started("b").submit(batch());
+        Journal stopped = started("stopped");
+        stopped.submit(batch());
+        requireNonNull(stopped.sharedRunner()).stop();
+        shared.runOnce(nowNanos);
+        assertThat(calls).containsExactly("write a", "write b", "sync a", "sync b");
+    }
+
+    @Test
+    void checkpointsThatAreDueAtSimilarTimesShareAStep() {
+        long deadlineNanos = 0;
+        for (String name : List.of("a", "b")) {
+            nowNanos += 5 * MILLIS;
+            started(name).submit(batch());
+            deadlineNanos = shared.runOnce(nowNanos);
+        }
+        calls.clear();
+        nowNanos = deadlineNanos;
+        assertThat(shared.runOnce(nowNanos)).isEqualTo(Long.MAX_VALUE);
+        assertThat(calls).containsExactly("checkpoint a", "checkpoint b", "sync a", "sync b");
+    }
+
+    private record RecordingLog(String name, List<String> calls) implements Storage {
+        @Override
+        public boolean sharesSync() {
+            return true;
+        }
+
+        @Override
+        public LogState recovered() {
+            return LogState.EMPTY;
+        }
+
+        @Override
+        public void write(WriteBatch batch) {
+            calls.add("write " + name);
+        }
+
+        @Override
+        public boolean writeCheckpoint(long commitIndex) {
+            return calls.add("checkpoint " + name);
+        }
+
+        @Override
+        public void sync() {
+            calls.add("sync " + name);
+        }
+
+        @Override
+        public List<Entry> read(long fromIndex, long toIndex, int maxBytes) {
+            return List.of();
+        }
+
+        @Override
+        public void close() {}
+    }
+}
