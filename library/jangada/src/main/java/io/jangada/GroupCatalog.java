@@ -89,6 +89,7 @@ final class GroupCatalog implements Closeable {
             throw new IOException("Cannot read the list of groups in " + location + ": it is damaged. In each group,"
                     + " replace this host by one with a new identity and an empty folder");
         }
+        proveDurable();
     }
 
     /** An entry of commit 0cdd3750 has no count, because that version removes a group at most once. */
@@ -176,6 +177,17 @@ final class GroupCatalog implements Closeable {
         log.write(new WriteBatch(++sequence, new HardState(TERM, NodeId.NONE), base, WriteBatch.KEEP_ALL, entries));
         log.sync();
         lastIndex += entries.size();
+        proveDurable();
+    }
+
+    /**
+     * Without a checkpoint, damage to the last record would look like an interrupted write. The host would then delete
+     * a returned replica, and give its incarnation to an empty one.
+     */
+    private void proveDurable() throws IOException {
+        if (log.writeCheckpoint(lastIndex)) {
+            log.sync();
+        }
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.jangada;
 
+import io.jangada.storage.SharedLogUsage;
+
 import io.jangada.api.HostStatus;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeStatus;
@@ -15,8 +17,8 @@ final class HostCensus implements MetricsListener {
     static HostStatus of(HostParts parts, List<? extends RaftNode<?>> nodes) {
         HostCensus census = new HostCensus();
         parts.carrier().reportTraffic(census);
-        return new HostStatus(
-                count(nodes, parts.transport().idleGroups()), parts.transport().memory(), census.traffic);
+        SharedLogUsage log = parts.stores().log().usage();
+        return new HostStatus(count(nodes, parts.transport().idleGroups()), parts.transport().memory(), census.traffic, new HostStatus.Log(log.syncs(), log.writtenBytes(), log.diskBytes()));
     }
 
     private static HostStatus.Groups count(List<? extends RaftNode<?>> nodes, int idle) {

@@ -1,5 +1,7 @@
 package io.jangada;
 
+import io.jangada.storage.disk.DiskFile;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,6 +53,26 @@ class GroupCatalogTest {
             assertThat(catalog.removals(MOVES)).isEqualTo(3_000);
             assertThatThrownBy(() -> catalog.admit(STAYS, 6)).hasMessageContaining("deleted or replaced");
         }
+    }
+
+    @Test
+    void damageToTheLastRecordDoesNotUndoAReturn() throws IOException {
+        long marker = 0x5a5b_5c5d_5e5f_6061L;
+        try (GroupCatalog catalog = open()) {
+            catalog.admit(MOVES, 5);
+            catalog.remove(MOVES);
+            catalog.admit(MOVES, marker);
+        }
+        try (DiskFile file = disk.open("0000000000000001.log")) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+            file.read(bytes, 0);
+            int at = 0;
+            while (bytes.getLong(at) != marker) {
+                at++;
+            }
+            file.write(ByteBuffer.allocate(Long.BYTES), at);
+        }
+        assertThatThrownBy(this::open).hasMessageContaining("damaged");
     }
 
     private static Entry released(long index, GroupId group, long incarnation) {

@@ -52,25 +52,20 @@ public final class HostMetrics implements MeterBinder, AutoCloseable {
         groups(meters, "leaderless", HostStatus.Groups::leaderless);
         groups(meters, "idle", HostStatus.Groups::idle);
         groups(meters, "failed", HostStatus.Groups::failed);
-        bytes(meters, "memory.used", "Memory of all groups", status -> status.memory()
-                .usedBytes());
-        bytes(meters, "memory.limit", "Limit of that memory", status -> status.memory()
-                .limitBytes());
-        meters.total("jangada.host.memory.rejected", "requests", "Requests that the limit rejected", () -> host.get()
-                .memory()
-                .rejectedRequests());
-        meters.total("jangada.host.memory.dropped", "messages", "Messages that the limit dropped", () -> host.get()
-                .memory()
-                .droppedMessages());
-        meters.total("jangada.host.net.sent", "bytes", "Bytes sent to other hosts", () -> host.get()
-                .traffic()
-                .sentBytes());
-        meters.total("jangada.host.net.received", "bytes", "Bytes from other hosts", () -> host.get()
-                .traffic()
-                .receivedBytes());
-        meters.total("jangada.host.net.dropped", "messages", "Messages that were not sent", () -> host.get()
-                .traffic()
-                .unsentMessages());
+        bytes(meters, "memory.used", "Memory of all groups", now -> now.memory().usedBytes());
+        bytes(meters, "memory.limit", "Limit of that memory", now -> now.memory().limitBytes());
+        total(meters, "memory.rejected", "requests", now -> now.memory().rejectedRequests());
+        total(meters, "memory.dropped", "messages", now -> now.memory().droppedMessages());
+        total(meters, "net.sent", "bytes", now -> now.traffic().sentBytes());
+        total(meters, "net.received", "bytes", now -> now.traffic().receivedBytes());
+        total(meters, "net.dropped", "messages", now -> now.traffic().unsentMessages());
+        total(meters, "log.syncs", "operations", now -> now.log().syncs());
+        total(meters, "log.written", "bytes", now -> now.log().writtenBytes());
+        bytes(meters, "log.size", "Files of the shared log", now -> now.log().diskBytes());
+    }
+
+    private void total(TaggedRegistry meters, String name, String unit, ToLongFunction<HostStatus> value) {
+        meters.total("jangada.host." + name, unit, "Total since the start of the host", () -> value.applyAsLong(host.get()));
     }
 
     private void groups(TaggedRegistry meters, String state, ToIntFunction<HostStatus.Groups> count) {

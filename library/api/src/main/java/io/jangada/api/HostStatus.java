@@ -1,7 +1,7 @@
 package io.jangada.api;
 
 /** The state of a host of many groups at one moment, with its totals since its start. */
-public record HostStatus(Groups groups, Memory memory, Traffic traffic) {
+public record HostStatus(Groups groups, Memory memory, Traffic traffic, Log log) {
     /**
      * The numbers of the groups that have been started and are not closed.
      *
@@ -26,4 +26,12 @@ public record HostStatus(Groups groups, Memory memory, Traffic traffic) {
      * @param unsentMessages the messages that were dropped, for example without a connection
      */
     public record Traffic(long sentBytes, long receivedBytes, long unsentMessages) {}
+
+    /**
+     * The log that the groups share. Groups with a custom store do not count.
+     *
+     * @param writtenBytes the growth of the log, including the copies of old entries
+     * @param diskBytes the current size of its files
+     */
+    public record Log(long syncs, long writtenBytes, long diskBytes) {}
 }

@@ -97,7 +97,7 @@ public final class InboxWriter<R> {
         if (isOverloaded()) {
             return RequestErrors.overloaded();
         }
-        return lacksMemory(0) ? RequestErrors.noMemory() : null;
+        return lacksMemory(0, command.length) ? RequestErrors.noMemory() : null;
     }
 
     private boolean isOverloaded() {
@@ -105,10 +105,10 @@ public final class InboxWriter<R> {
         return lifecycle.isRunning() && loop.failure() == null && admission.rejects();
     }
 
-    private boolean lacksMemory(long earlierBytes) {
+    private boolean lacksMemory(long earlierBytes, int contentBytes) {
         return !lifecycle.isClosed()
                 && loop.failure() == null
-                && !inbox.memory().admitsRequest(earlierBytes);
+                && !inbox.memory().admitsRequest(earlierBytes, contentBytes + GroupMemory.REQUEST_BYTES);
     }
 
     /** Returns a future that has failed with this exception, which then names the group. */
@@ -148,7 +148,7 @@ public final class InboxWriter<R> {
         RaftException overload = isOverloaded() ? RequestErrors.overloaded() : null;
         long bytes = 0;
         for (byte[] command : all) {
-            if (overload == null && lacksMemory(bytes)) {
+            if (overload == null && !isTooLarge(command) && lacksMemory(bytes, command.length)) {
                 overload = RequestErrors.noMemory();
             }
             if (isTooLarge(command)) {
@@ -220,7 +220,7 @@ public final class InboxWriter<R> {
         attach(request);
         if (lifecycle.isClosed()) {
             request.future().completeExceptionally(RequestErrors.closed());
-        } else if (request instanceof Request.Read<?> && lacksMemory(0)) {
+        } else if (request instanceof Request.Read<?> && lacksMemory(0, 0)) {
             request.future().completeExceptionally(RequestErrors.noMemory());
         } else if (queue.getAsBoolean()) {
             lifecycle.requestQueued();

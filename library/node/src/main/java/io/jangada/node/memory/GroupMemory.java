@@ -47,16 +47,34 @@ public final class GroupMemory {
     }
 
     /**
-     * Returns whether the group may take another request, and counts a rejection.
+     * Returns whether the group may take another request, and counts a rejection. The host counts an admitted request
+     * at once, so that other groups cannot take the same memory before the loop runs.
      *
      * @param earlierBytes the size of the earlier requests of the same call, which are not queued yet
+     * @param bytes the size of this request
      */
-    public boolean admitsRequest(long earlierBytes) {
-        if (host == null || update() + 2 * earlierBytes < host.freeForRequests()) {
+    public boolean admitsRequest(long earlierBytes, long bytes) {
+        if (host == null) {
             return true;
+        }
+        synchronized (this) {
+            long own = update() + earlierBytes;
+            count(host, own + bytes);
+            if (own <= host.freeForRequests()) {
+                return true;
+            }
+            count(host, own);
         }
         host.rejectedRequests.increment();
         return false;
+    }
+
+    private void count(HostMemory of, long bytes) {
+        long counted = closed ? 0 : bytes;
+        if (counted != countedBytes) {
+            of.add(counted - countedBytes);
+            countedBytes = counted;
+        }
     }
 
     /** Returns whether the group may queue a message. If so, call {@link #release} when it leaves the queue. */
@@ -139,12 +157,8 @@ public final class GroupMemory {
             return 0;
         }
         synchronized (this) {
-            long bytes =
-                    closed ? 0 : queuedBytes.getAsLong() + receivedBytes.get() + logBytes + openReads * REQUEST_BYTES;
-            if (bytes != countedBytes) {
-                host.add(bytes - countedBytes);
-                countedBytes = bytes;
-            }
+            long bytes = queuedBytes.getAsLong() + receivedBytes.get() + logBytes + openReads * REQUEST_BYTES;
+            count(host, bytes);
             return bytes;
         }
     }
