@@ -1,11 +1,10 @@
 package io.jangada;
 
-import io.jangada.storage.SharedLogUsage;
-
 import io.jangada.api.HostStatus;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.storage.SharedLogUsage;
 import java.util.List;
 
 /** Collects the {@link HostStatus} from the nodes and the parts of a host. */
@@ -18,7 +17,11 @@ final class HostCensus implements MetricsListener {
         HostCensus census = new HostCensus();
         parts.carrier().reportTraffic(census);
         SharedLogUsage log = parts.stores().log().usage();
-        return new HostStatus(count(nodes, parts.transport().idleGroups()), parts.transport().memory(), census.traffic, new HostStatus.Log(log.syncs(), log.writtenBytes(), log.diskBytes()));
+        return new HostStatus(
+                count(nodes, parts.transport().idleGroups()),
+                parts.transport().memory(),
+                census.traffic,
+                new HostStatus.Log(log.syncs(), log.writtenBytes(), log.diskBytes()));
     }
 
     private static HostStatus.Groups count(List<? extends RaftNode<?>> nodes, int idle) {

@@ -1,7 +1,5 @@
 package io.jangada;
 
-import io.jangada.storage.disk.DiskFile;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +13,7 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

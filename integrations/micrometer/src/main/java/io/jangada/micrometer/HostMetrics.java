@@ -53,7 +53,8 @@ public final class HostMetrics implements MeterBinder, AutoCloseable {
         groups(meters, "idle", HostStatus.Groups::idle);
         groups(meters, "failed", HostStatus.Groups::failed);
         bytes(meters, "memory.used", "Memory of all groups", now -> now.memory().usedBytes());
-        bytes(meters, "memory.limit", "Limit of that memory", now -> now.memory().limitBytes());
+        bytes(meters, "memory.limit", "Limit of that memory", now -> now.memory()
+                .limitBytes());
         total(meters, "memory.rejected", "requests", now -> now.memory().rejectedRequests());
         total(meters, "memory.dropped", "messages", now -> now.memory().droppedMessages());
         total(meters, "net.sent", "bytes", now -> now.traffic().sentBytes());
@@ -65,7 +66,8 @@ public final class HostMetrics implements MeterBinder, AutoCloseable {
     }
 
     private void total(TaggedRegistry meters, String name, String unit, ToLongFunction<HostStatus> value) {
-        meters.total("jangada.host." + name, unit, "Total since the start of the host", () -> value.applyAsLong(host.get()));
+        meters.total(
+                "jangada.host." + name, unit, "Total since the start of the host", () -> value.applyAsLong(host.get()));
     }
 
     private void groups(TaggedRegistry meters, String state, ToIntFunction<HostStatus.Groups> count) {

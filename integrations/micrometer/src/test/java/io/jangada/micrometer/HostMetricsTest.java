@@ -64,7 +64,8 @@ class HostMetricsTest {
             assertThat(gauge("memory.limit")).isEqualTo(64 << 20);
             assertThat(gauge("memory.used")).isPositive();
             assertThat(gauge("log.size")).isPositive();
-            assertThat(registry.get("jangada.host.log.syncs").functionCounter().count()).isPositive();
+            assertThat(registry.get("jangada.host.log.syncs").functionCounter().count())
+                    .isPositive();
 
             String page = Files.readString(Path.of("../../docs/library/observing.md"));
             for (Meter meter : registry.getMeters()) {

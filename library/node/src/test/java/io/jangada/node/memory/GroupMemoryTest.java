@@ -18,6 +18,7 @@ class GroupMemoryTest {
         }
         assertThat(admitted).isEqualTo(6);
         assertThat(host.status().usedBytes()).isEqualTo(6_000);
-        assertThat(new GroupMemory(host).admits(new ForwardRequest(NodeId.of(1), NodeId.of(2), 1, 1, new byte[1_000]))).isTrue();
+        assertThat(new GroupMemory(host).admits(new ForwardRequest(NodeId.of(1), NodeId.of(2), 1, 1, new byte[1_000])))
+                .isTrue();
     }
 }
