@@ -1,5 +1,7 @@
 package io.jangada.examples;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
@@ -11,6 +13,7 @@ import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -32,15 +35,21 @@ public final class ShardHost implements AutoCloseable {
         // On separate machines, use a fixed port and an address that clients can reach.
         server = RemoteServer.forHost().group(STORE).start("127.0.0.1:0");
         host = RaftHost.builder().self(id, address).directory(folder).start();
-        for (GroupId shard : host.groups()) {
-            start(shard, builder -> {});
-        }
+        Map<GroupId, CounterShard> stored = new HashMap<>();
+        host.groups().forEach(shard -> stored.put(shard, new CounterShard()));
+        Map<GroupId, RaftNode<SessionReply<String>>> nodes =
+                host.startGroups(shard -> withSessions(requireNonNull(stored.get(shard))));
+        stored.forEach((shard, counters) ->
+                server.serve(shard, requireNonNull(nodes.get(shard)), ResultCodec.TEXT, counters::query));
+    }
+
+    private static SessionStateMachine<String> withSessions(CounterShard counters) {
+        return new SessionStateMachine<>(counters, ResultCodec.TEXT);
     }
 
     private void start(GroupId shard, Consumer<Jangada<SessionReply<String>>> members) throws IOException {
         CounterShard counters = new CounterShard();
-        Jangada<SessionReply<String>> builder =
-                host.group(shard, new SessionStateMachine<>(counters, ResultCodec.TEXT));
+        Jangada<SessionReply<String>> builder = host.group(shard, withSessions(counters));
         members.accept(builder);
         server.serve(shard, builder.start(), ResultCodec.TEXT, counters::query);
     }

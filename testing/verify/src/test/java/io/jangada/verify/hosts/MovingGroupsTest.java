@@ -45,6 +45,7 @@ final class MovingGroupsTest {
     private final List<Usage> usages = new ArrayList<>();
 
     private int kills;
+    private long restartMillis;
 
     MovingGroupsTest(@TempDir Path folder) {
         hosts = new HostProcesses(folder);
@@ -106,10 +107,12 @@ final class MovingGroupsTest {
         if (victims.size() == 1) {
             awaitCommands(writers, 2);
         }
+        long restart = System.nanoTime();
         for (int id : victims) {
             hosts.start(id);
         }
         victims.forEach(id -> hosts.order(id, "groups"));
+        restartMillis = (System.nanoTime() - restart) / 1_000_000;
         int earlierMoves = moves.count();
         awaitCommands(writers, 5);
         await("moves", () -> moves.count() >= earlierMoves + MOVES_PER_ROUND);
@@ -136,13 +139,15 @@ final class MovingGroupsTest {
         Usage usage = usages.get(usages.size() - 1);
         System.out.printf(
                 Locale.ROOT,
-                "%3d s: %,d commands (slowest %,d ms), %,d moves, %d kills; heap %.1f MiB, %d open files, %d threads,"
+                "%3d s: %,d commands (slowest %,d ms), %,d moves, %d kills (last restart %,d ms);"
+                        + " heap %.1f MiB, %d open files, %d threads,"
                         + " disk %.1f MiB%n",
                 seconds,
                 LongStream.of(writers.progress()).sum(),
                 writers.longestMillis(),
                 moves.count(),
                 kills,
+                restartMillis,
                 usage.heapBytes() / 1048576.0,
                 usage.openFiles(),
                 usage.threads(),
