@@ -182,6 +182,7 @@ public final class HostBuilder {
                     GroupCatalog.open(environment.openCatalog(), new LogIdentity(endpoint.cluster, self), logs, opened);
             SharedLog log = SharedLog.open(environment.openLog(), new LogIdentity(endpoint.cluster, self), logs);
             opened.add(log);
+            environment.opened(log);
             HostStores stores = new HostStores(log, environment);
             // A crash may have interrupted a removal.
             for (GroupId removed : catalog.removed()) {

@@ -2,12 +2,13 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
-import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
+import io.jangada.node.NodeConfig;
 import io.jangada.node.SharedTransport;
+import io.jangada.storage.SharedLog;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
 
@@ -25,9 +26,12 @@ public interface HostEnvironment extends AutoCloseable {
         return open(SharedTransport.HOST_GROUP);
     }
 
-    /** Returns the storage that a starting node uses for its log. A simulator can wrap the log to observe it. */
-    default Storage observe(GroupId group, Storage log) {
-        return log;
+    /** Called when the host has opened the log that its groups share. The host closes it. */
+    default void opened(SharedLog log) {}
+
+    /** Returns the ports that a starting node uses. A simulator can wrap the stores to observe them. */
+    default LocalNode.Ports portsOf(NodeConfig config, LocalNode.Ports ports) throws IOException {
+        return ports;
     }
 
     /** Opens the folder for the snapshots and members of a group, and creates it if it does not exist. */

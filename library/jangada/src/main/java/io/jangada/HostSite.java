@@ -7,6 +7,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.LocalNode;
+import io.jangada.node.NodeConfig;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
 
@@ -54,6 +55,11 @@ record HostSite(HostParts host, GroupId group) implements Site {
         long incarnation = ReplicaIncarnation.of(
                 host.catalog().incarnation(), host.catalog().removals(group));
         return new Connection(host.transport().forGroup(group), incarnation, host.carrier());
+    }
+
+    @Override
+    public LocalNode.Ports portsOf(NodeConfig config, LocalNode.Ports ports) throws IOException {
+        return host.environment().portsOf(config, ports);
     }
 
     @Override

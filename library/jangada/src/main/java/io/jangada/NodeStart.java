@@ -5,6 +5,7 @@ import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
+import io.jangada.node.NodeConfig;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
@@ -30,11 +31,10 @@ final class NodeStart {
             Membership initial = members.resolve();
             Site.Connection connection = site.connect(settings, opened.log());
             services.add(connection.transport()::close);
-            LocalNode<R> node = LocalNode.assemble(
-                    settings.nodeConfig(owner, initial, connection.incarnation()),
-                    new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock()),
-                    stateMachine,
-                    site.newSeed());
+            NodeConfig config = settings.nodeConfig(owner, initial, connection.incarnation());
+            LocalNode.Ports ports =
+                    new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock());
+            LocalNode<R> node = LocalNode.assemble(config, site.portsOf(config, ports), stateMachine, site.newSeed());
             onFailure.add(node::close);
             if (initial.voters().size() == 1
                     && !(opened.folder() instanceof MemoryDisk)

@@ -4,6 +4,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.api.spi.Transport;
 import io.jangada.node.LocalNode;
+import io.jangada.node.NodeConfig;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
 
@@ -34,6 +35,11 @@ interface Site {
 
     /** Connects the node that has this log. The node closes the transport. */
     Connection connect(NodeSettings settings, Storage log) throws IOException;
+
+    /** Returns the ports that the node uses in place of these. */
+    default LocalNode.Ports portsOf(NodeConfig config, LocalNode.Ports ports) throws IOException {
+        return ports;
+    }
 
     /** Starts the workers of the node. {@code opened} is closed after they have stopped. */
     void start(LocalNode<?> node, Transport transport, Resources opened);

@@ -66,7 +66,7 @@ final class StoreSettings {
             SnapshotStore snapshots =
                     requireNonNull(customSnapshots.open(owner), "The factory of snapshotStore() returned null");
             opened.add(snapshots::close);
-            return new Stores(observed(log, owner), snapshots, folder);
+            return new Stores(log, snapshots, folder);
         }
         // With a custom log, the default log stays empty. It provides the lock and the identity of the folder.
         Storage inFolder = openFolder(folder, owner, opened);
@@ -75,11 +75,7 @@ final class StoreSettings {
                 ? SnapshotFiles.open(view, snapshotOptions, lastApplied.getAsLong())
                 : SnapshotFiles.open((SegmentedLog) inFolder, snapshotOptions, lastApplied.getAsLong());
         opened.add(snapshots::close);
-        return new Stores(observed(log, owner), snapshots, folder);
-    }
-
-    private Storage observed(Storage log, StoreOwner owner) {
-        return host == null ? log : host.environment().observe(owner.group(), log);
+        return new Stores(log, snapshots, folder);
     }
 
     private Storage openFolder(@Nullable Disk folder, StoreOwner owner, Resources opened) throws IOException {

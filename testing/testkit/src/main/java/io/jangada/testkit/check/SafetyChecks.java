@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +47,18 @@ public final class SafetyChecks {
     private final MembershipSafety memberships;
     private final SnapshotSafety snapshotSafety = new SnapshotSafety();
     private final FreshReads freshReads = new FreshReads();
+    private final Consumer<SafetyViolation> listener;
     private @Nullable SafetyViolation violation;
 
     /** Creates the checkers for a group that starts with this membership. Other nodes may join later. */
     public SafetyChecks(Membership membership) {
-        memberships = new MembershipSafety(membership);
+        this(membership, found -> {});
+    }
+
+    /** Creates checkers that also pass their first violation to a listener. */
+    public SafetyChecks(Membership membership, Consumer<SafetyViolation> listener) {
+        this.memberships = new MembershipSafety(membership);
+        this.listener = listener;
     }
 
     /** Returns the first violation; null if there is none. */
@@ -62,6 +70,7 @@ public final class SafetyChecks {
     public void report(SafetyViolation found) {
         if (violation == null) {
             violation = found;
+            listener.accept(found);
         }
     }
 
@@ -73,7 +82,7 @@ public final class SafetyChecks {
         try {
             report.run();
         } catch (SafetyViolation found) {
-            violation = found;
+            report(found);
         }
     }
 
@@ -111,6 +120,11 @@ public final class SafetyChecks {
         lostDisks.add(disk(node));
         disks.put(node, new LogMirror(node));
         snapshotSafety.wiped(node);
+    }
+
+    /** Records that the group has added a {@link #wiped} node as a new member, which has its own vote in each term. */
+    public void joinedAgain(NodeId node) {
+        oneVotePerTerm.replaced(node);
     }
 
     /** Permits this node to lose snapshots: its disk may be damaged. */

@@ -28,12 +28,17 @@ final class DamagedNodes {
         closed = true;
     }
 
+    /** Returns whether damage has not ended. */
+    boolean isOpen() {
+        return !closed;
+    }
+
     /** Returns whether the disk of this node may be damaged: a majority of this membership stays intact. */
     boolean mayDamage(NodeId node, Membership membership) {
         Set<NodeId> intact = new HashSet<>(membership.members());
         intact.removeAll(missingFound.keySet());
         intact.remove(node);
-        return !closed && Majority.of(membership, intact);
+        return Majority.of(membership, intact);
     }
 
     /** Returns whether the disk of this node was damaged and the node has not repaired its data. */

@@ -110,6 +110,6 @@ final class Ending {
             text.append("\n  node ").append(node.id()).append(": ").append(node.status());
             text.append(", last command ").append(node.stateMachine().lastIndex());
         }
-        return text.toString();
+        return text + furtherGroups.statuses();
     }
 }

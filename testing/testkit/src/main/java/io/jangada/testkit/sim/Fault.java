@@ -46,7 +46,7 @@ public enum Fault {
     CRASH_ALL_IN_WRITE,
     /** The transport reports that it has dropped a message, because it has no connection or a full queue. */
     NOT_SENT,
-    /** Another program fills a disk: below the reserve, or so far that writes fail. */
+    /** Another program fills a disk: below the reserve, or so far that writes fail. On hosts, syncs fail too. */
     FULL_DISK,
     /** The wall clock of a node jumps forward or back. */
     CLOCK_JUMP

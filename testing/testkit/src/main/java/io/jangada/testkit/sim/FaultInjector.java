@@ -343,7 +343,8 @@ final class FaultInjector {
     private void crashLoop(SimNode node) {
         if (node.isUp()) {
             world.stats().fault(Fault.CRASH_LOOP);
-            crashAgain(node, chance.between(5, 30));
+            // The start of a host is expensive.
+            crashAgain(node, world.plan().has(Activity.HOSTS) ? chance.between(2, 6) : chance.between(5, 30));
         }
     }
 
@@ -398,9 +399,16 @@ final class FaultInjector {
         }
     }
 
-    /** Fills one disk, or all of them, as usually happens: to each level of the reserve, or completely. */
+    /**
+     * Fills one disk, or all of them, as usually happens: to each level of the reserve, or completely. On hosts, it may
+     * fail a sync instead.
+     */
     private void fillDisks() {
         world.stats().fault(Fault.FULL_DISK);
+        if (world.plan().has(Activity.HOSTS) && chance.chance(0.4)) {
+            victim().failNextSync();
+            return;
+        }
         long reserve = LogOptions.DEFAULT.reserveBytes();
         for (SimNode node : chance.chance(0.3) ? nodes : List.of(victim())) {
             node.fillDisk(chance.pick(List.of(reserve * 3 / 4, reserve / 4, reserve / 16, 4L << 10, 0L)));

@@ -111,7 +111,10 @@ public record FaultPlan(
     /** Draws a plan. */
     public static FaultPlan draw(SimRandom chance) {
         int nodes = chance.pick(List.of(1, 2, 2, 3, 3, 3, 3, 4, 5, 5));
-        Timing timing = drawTiming(chance);
+        return draw(chance, nodes, drawTiming(chance));
+    }
+
+    private static FaultPlan draw(SimRandom chance, int nodes, Timing timing) {
         Set<Fault> faults = drawFaults(chance, nodes);
         long timeout = timing.electionTimeoutMaxNanos();
         long chaos = timeout * chance.between(12, 45);
@@ -141,8 +144,10 @@ public record FaultPlan(
      * its data.
      */
     public static FaultPlan decaying(long seed) {
-        FaultPlan plan = of(seed);
-        SimRandom chance = new SimRandom(seed).fork("decay");
+        return decaying(of(seed), new SimRandom(seed).fork("decay"));
+    }
+
+    private static FaultPlan decaying(FaultPlan plan, SimRandom chance) {
         Set<Fault> faults = EnumSet.of(Fault.CRASH);
         faults.addAll(plan.faults());
         faults.remove(Fault.WIPE);
@@ -162,6 +167,43 @@ public record FaultPlan(
                 plan.maxPayloadBytes(),
                 plan.operations(),
                 DiskDecay.draw(chance));
+    }
+
+    /**
+     * Returns the plan of a seed that runs on hosts. A third of the seeds damage disks. The further groups add to the
+     * work, so the run is shorter than usual, with fewer nodes, fewer requests and fewer heartbeats in a timeout.
+     */
+    public static FaultPlan onHosts(long seed) {
+        SimRandom chance = new SimRandom(seed).fork("hosts");
+        long heartbeat = chance.between(40, 100);
+        Timing timing = Timing.ofMillis(heartbeat, 5 * heartbeat, 8 * heartbeat);
+        FaultPlan drawn = draw(chance, chance.pick(List.of(2, 3, 3, 3, 3, 3, 3, 4)), timing);
+        FaultPlan plan = chance.chance(1 / 3.0) ? decaying(drawn, chance) : drawn;
+        return plan.with(plan.operations.onHosts(), plan.chaosNanos * 2 / 5, plan.thinkNanos * 4);
+    }
+
+    /** Returns this plan with other operations. */
+    FaultPlan with(Operations other) {
+        return with(other, chaosNanos, thinkNanos);
+    }
+
+    private FaultPlan with(Operations otherOperations, long otherChaosNanos, long otherThinkNanos) {
+        return new FaultPlan(
+                nodes,
+                timing,
+                limits,
+                faults,
+                network,
+                disk,
+                faultIntervalNanos,
+                otherChaosNanos,
+                clockDriftPpm,
+                clients,
+                keys,
+                otherThinkNanos,
+                maxPayloadBytes,
+                otherOperations,
+                decay);
     }
 
     private static Timing drawTiming(SimRandom chance) {

@@ -1,153 +1,168 @@
 package io.jangada.testkit.sim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
-import io.jangada.api.RaftNode;
-import io.jangada.api.StateMachine;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.testkit.check.Majority;
-import io.jangada.testkit.check.SafetyViolation;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A group that shares the hosts of the checked group and is idle most of the time. All its nodes must apply the same
- * commands in the same order, and a running majority must make progress.
- */
+/** A group that shares the hosts of the checked group. It has its own checkers, and a healthy majority must serve. */
 final class FurtherGroup {
-    /** A command at the end of the run, and the nodes that ran when it was proposed. */
-    private record Probe(CompletableFuture<?> result, Set<NodeId> running) {}
+    /** A command at the end of the run, and the replicas that ran when it was proposed. */
+    private record Probe(CompletableFuture<?> result, List<GroupOnHost> running) {}
 
     private final SimWorld world;
+    private final SimStats hostStats;
     private final GroupId id;
+    private final FurtherClients clients;
     private final Map<NodeId, GroupOnHost> nodes = new TreeMap<>();
-    /** The commands in the order in which they were first applied. */
-    private final List<Long> history = new ArrayList<>();
-
-    private long commands;
     private @Nullable Probe probe;
 
-    FurtherGroup(SimWorld world, GroupId id, List<SimHost> founders) {
-        this.world = world;
-        this.id = id;
+    FurtherGroup(SimWorld hosts, GroupId id, List<SimHost> founders) {
         Map<NodeId, MemberInfo> voters = new TreeMap<>();
         founders.forEach(host -> voters.put(host.id(), MemberInfo.at(SimHost.addressOf(host.id()))));
-        founders.forEach(host -> add(host, Membership.ofVoters(voters)));
+        Membership initial = Membership.ofVoters(voters);
+        this.world = hosts.ofGroup(id, initial);
+        this.hostStats = hosts.stats();
+        this.id = id;
+        this.clients = new FurtherClients(world, hostStats);
+        founders.forEach(host -> add(host, initial));
     }
 
-    /** Adds a closed node on this host. */
+    GroupId id() {
+        return id;
+    }
+
+    SimWorld world() {
+        return world;
+    }
+
+    FurtherClients clients() {
+        return clients;
+    }
+
+    /** Adds a closed replica. The host must have deleted its previous one, if it has had one. */
     GroupOnHost add(SimHost host, Membership initial) {
-        GroupOnHost node = new GroupOnHost(world, id, host, initial, () -> new Commands(host.id()));
+        boolean returns = nodes.containsKey(host.id());
+        if (returns) {
+            world.checks().wiped(host.id());
+        }
+        GroupOnHost node = new GroupOnHost(this, hostStats, host, initial, returns);
         nodes.put(host.id(), node);
+        host.place(id, node);
         return node;
     }
 
-    /** Returns the node on each host that has or had one. */
+    /** Returns the latest replica on each host that has or had one. */
     List<GroupOnHost> nodes() {
         return List.copyOf(nodes.values());
     }
 
-    /** Returns null if the host has never had a node of this group. */
+    /** Returns null if the host has never had a replica of this group. */
     @Nullable
     GroupOnHost on(SimHost host) {
         return nodes.get(host.id());
     }
 
-    private Map<NodeId, RaftNode<?>> running() {
-        Map<NodeId, RaftNode<?>> running = new TreeMap<>();
-        nodes.forEach((host, placed) -> {
-            RaftNode<?> node = placed.node();
-            if (node != null) {
-                running.put(host, node);
-            }
-        });
-        return running;
+    List<GroupOnHost> running() {
+        return nodes.values().stream().filter(node -> node.node() != null).toList();
     }
 
-    /** Returns the running nodes that consider themselves the leader. */
-    List<RaftNode<?>> leaders() {
-        return running().values().stream()
-                .filter(node -> node.status().raft().leads())
-                .toList();
+    /** Returns the running replicas that consider themselves the leader. */
+    List<GroupOnHost> leaders() {
+        return running().stream().filter(GroupOnHost::leads).toList();
     }
 
-    CompletableFuture<?> propose(RaftNode<?> node) {
-        return node.propose(ByteBuffer.allocate(Long.BYTES).putLong(++commands).array());
+    private static NodeStatus statusOf(GroupOnHost running) {
+        return requireNonNull(running.node()).status();
     }
 
     /**
-     * Returns why the group is not at rest; empty if it is, or if no majority runs. The group must elect a leader and
-     * update its members before it gets a command, because a command would wake idle nodes.
+     * Returns why the group is not at rest; empty if it is, or if no healthy majority runs. The group must elect a
+     * leader and update its members before it gets a command, because a command would wake idle nodes.
      */
     String reasonToWait() {
-        Map<NodeId, RaftNode<?>> running = running();
-        List<NodeStatus> statuses =
-                running.values().stream().map(RaftNode::status).toList();
-        if (!hasMajority(statuses, running.keySet())) {
+        List<GroupOnHost> running = running();
+        if (!hasHealthyMajority(running)) {
             return "";
         }
-        List<RaftNode<?>> leaders = leaders();
-        String reason = leaders.size() == 1
-                ? reasonToWait(leaders.get(0), statuses, running.keySet())
-                : "has " + leaders.size() + " leaders";
-        return reason.isEmpty() ? "" : "group " + id + " " + reason + ": " + statuses;
+        List<GroupOnHost> leaders = leaders();
+        String reason =
+                leaders.size() == 1 ? reasonToWait(leaders.get(0), running) : "has " + leaders.size() + " leaders";
+        return reason.isEmpty() ? "" : "group " + id + " " + reason;
     }
 
-    private String reasonToWait(RaftNode<?> leader, List<NodeStatus> statuses, Set<NodeId> running) {
-        RaftStatus led = leader.status().raft();
-        for (NodeStatus status : statuses) {
-            NodeId node = status.raft().self();
-            if (led.currentMembership().isMember(node) && status.appliedIndex() != led.lastIndex()) {
-                return "waits for node " + node;
+    /** Returns the status of each running replica, one in a line. */
+    String statuses() {
+        return running().stream()
+                .map(node -> "\n  group " + id + ": " + statusOf(node))
+                .collect(Collectors.joining());
+    }
+
+    private String reasonToWait(GroupOnHost leader, List<GroupOnHost> running) {
+        RaftStatus led = statusOf(leader).raft();
+        Membership membership = led.currentMembership();
+        // The leader accepts a returned replica in the place of a learner, but not in that of a voter.
+        List<GroupOnHost> members = running.stream()
+                .filter(node -> node.isMemberOf(membership)
+                        || membership.isLearner(node.host().id()))
+                .toList();
+        for (GroupOnHost member : members) {
+            NodeStatus status = statusOf(member);
+            if (status.appliedIndex() != led.lastIndex() || (status.removed() && member.isMemberOf(membership))) {
+                return "waits for node " + member.host().id();
             }
         }
+        members.forEach(member ->
+                world.checks().ended(member.host().id(), member.stateMachine().serials()));
         if (probe == null
                 || probe.result().isCompletedExceptionally()
                 || !probe.running().equals(running)) {
-            probe = new Probe(propose(leader), running);
+            probe = new Probe(clients.propose(leader), running);
         }
         return probe.result().isDone() && !probe.result().isCompletedExceptionally() ? "" : "accepts no command";
     }
 
-    /** Returns whether the running nodes are a majority in each membership that one of them uses. */
-    private static boolean hasMajority(List<NodeStatus> statuses, Set<NodeId> running) {
-        List<Membership> used = statuses.stream()
-                .map(status -> status.raft().currentMembership())
-                .filter(membership -> !membership.isNone())
-                .toList();
-        return !used.isEmpty() && used.stream().allMatch(membership -> Majority.of(membership, running));
+    /** Tests the latest committed membership, and the uncommitted ones that running replicas use (§6). */
+    private boolean hasHealthyMajority(List<GroupOnHost> running) {
+        MembershipAt committed = world.checks().membership();
+        List<Membership> inForce = new ArrayList<>(List.of(committed.membership()));
+        for (GroupOnHost node : running) {
+            MembershipAt used = statusOf(node).raft().membership();
+            if (used.index() > committed.index()) {
+                inForce.add(used.membership());
+            }
+        }
+        return inForce.stream().allMatch(membership -> Majority.of(membership, healthyIn(membership, running)));
     }
 
-    /** A state machine that compares its commands with the history of the group. */
-    private final class Commands implements StateMachine<Long> {
-        private final NodeId node;
-        private int applied;
+    private Set<NodeId> healthyIn(Membership membership, List<GroupOnHost> running) {
+        return running.stream()
+                .filter(node -> node.isMemberOf(membership))
+                .map(node -> node.host().id())
+                .filter(node -> !world.damagedNodes().isDamaged(node))
+                .collect(Collectors.toSet());
+    }
 
-        Commands(NodeId node) {
-            this.node = node;
-        }
-
-        @Override
-        public Long apply(long index, long term, byte[] command) {
-            long serial = ByteBuffer.wrap(command).getLong();
-            if (applied == history.size() && !history.contains(serial)) {
-                history.add(serial);
-            } else if (applied >= history.size() || history.get(applied) != serial) {
-                String message = "node " + node + " of group " + id + " applies command " + serial + " after " + applied
-                        + " others, but the group has applied " + history;
-                world.checks().report(new SafetyViolation("StateMachineSafety", message));
-            }
-            applied++;
-            return index;
-        }
+    /** Adds the events of this group to the statistics of the hosts. Call this once. */
+    void countWork() {
+        SimStats own = world.stats();
+        hostStats.host(HostEvent.SNAPSHOT_INSTALLED, own.count(Deed.SNAPSHOT_INSTALLED));
+        hostStats.host(HostEvent.LOST_END_FOUND, own.count(Harm.LOST_END));
+        hostStats.host(HostEvent.GAP_FOUND, own.count(Harm.GAP));
+        hostStats.host(HostEvent.REPLICA_REPAIRED, own.count(Harm.REPAIRED));
     }
 }

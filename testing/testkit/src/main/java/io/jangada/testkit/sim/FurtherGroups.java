@@ -2,26 +2,26 @@ package io.jangada.testkit.sim;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
-import io.jangada.core.model.MemberInfo;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.MembershipChange;
-import io.jangada.core.model.MembershipStep;
 import io.jangada.testkit.sim.GroupOnHost.Goal;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * The user of the simulated hosts. Next to the checked group, it creates and removes groups, closes and starts their
- * nodes, changes their members, and sends them a few commands.
+ * nodes, moves their replicas, sends them requests, and drains hosts.
  */
 final class FurtherGroups implements SimHost.User {
     private static final int MAX_FOUNDERS = 3;
 
+    /** A call of {@code drain}, which must end unless this run of the host ends. */
+    private record Drain(SimHost host, RecordedHost run, CompletableFuture<?> result) {}
+
     private final SimWorld world;
     private final List<SimHost> hosts;
     private final SimRandom chance;
+    private final ReplicaMoves moves;
     private final long timeoutNanos;
     /** The number of groups that exist at the same time. */
     private final int wanted;
@@ -29,6 +29,7 @@ final class FurtherGroups implements SimHost.User {
     private final List<FurtherGroup> all = new ArrayList<>();
 
     private final List<FurtherGroup> existing = new ArrayList<>();
+    private final List<Drain> drains = new ArrayList<>();
     private boolean healed;
     /** The time at which the last new member starts; negative until it is added. */
     private long lastStartNanos = -1;
@@ -37,54 +38,97 @@ final class FurtherGroups implements SimHost.User {
         this.world = world;
         this.hosts = nodes.stream().map(SimNode::host).toList();
         this.chance = world.chance().fork("further groups");
+        this.moves = new ReplicaMoves(world, hosts);
         this.timeoutNanos = world.plan().timing().electionTimeoutMaxNanos();
-        this.wanted = world.plan().has(Activity.HOSTS) ? (int) chance.between(1, 2) : 0;
+        this.wanted = world.plan().has(Activity.HOSTS) ? (int) chance.between(1, 3) : 0;
     }
 
     void start() {
         if (wanted > 0) {
             hosts.forEach(host -> host.setUser(this));
-            act();
+            while (existing.size() < wanted) {
+                create(chance.pick(hosts));
+            }
+            repeat(timeoutNanos, this::act);
+            repeat(timeoutNanos / 2, this::sendRequests);
         }
+    }
+
+    private void repeat(long meanPauseNanos, Runnable action) {
+        world.scheduler().after(1 + chance.exponential(meanPauseNanos), () -> {
+            if (!healed) {
+                action.run();
+                repeat(meanPauseNanos, action);
+            }
+        });
     }
 
     private void act() {
-        if (healed) {
-            return;
-        }
         if (existing.size() < wanted) {
             create(chance.pick(hosts));
-        } else {
-            FurtherGroup group = chance.pick(existing);
-            GroupOnHost placed = chance.pick(group.nodes());
-            RaftNode<?> node = placed.node();
-            if (chance.chance(0.1)) {
-                remove(group);
-            } else if (node != null) {
-                use(group, placed, node);
-            }
+            return;
         }
-        world.scheduler().after(1 + chance.exponential(2 * timeoutNanos), this::act);
-    }
-
-    private void use(FurtherGroup group, GroupOnHost placed, RaftNode<?> node) {
-        switch (chance.below(4)) {
-            case 0 -> {
-                reach(placed, Goal.CLOSED);
-                world.scheduler().after(chance.exponential(2 * timeoutNanos), () -> reach(placed, Goal.RUNNING));
+        FurtherGroup group = chance.pick(existing);
+        double draw = chance.unit();
+        if (draw < 0.05) {
+            remove(group);
+        } else if (draw < 0.2) {
+            GroupOnHost node = chance.pick(group.nodes());
+            reach(node, Goal.CLOSED);
+            world.scheduler().after(chance.exponential(2 * timeoutNanos), () -> reach(node, Goal.RUNNING));
+        } else if (draw < 0.3) {
+            drain(chance.pick(hosts));
+        } else if (draw < 0.7) {
+            moves.change(group);
+        } else if (draw < 0.73) {
+            RaftNode<?> node = chance.pick(group.nodes()).node();
+            if (node != null) {
+                group.clients().flood(node);
             }
-            case 1 -> addMember(group, node);
-            case 2 -> removeMember(chance.pick(group.nodes()), node);
-            default -> group.propose(node);
         }
     }
 
-    /** Creates a group on this host and on up to two others. */
+    /** Sends requests to several groups at once, so that their writes share a sync. */
+    private void sendRequests() {
+        if (QuietPhases.remainingNanos(world) > 0) {
+            return;
+        }
+        for (FurtherGroup group : existing) {
+            List<GroupOnHost> running = group.running();
+            for (int left = running.isEmpty() ? 0 : chance.below(5); left > 0; left--) {
+                if (chance.chance(0.8)) {
+                    chance.pick(running).propose();
+                } else {
+                    group.clients().read(chance.pick(running));
+                }
+            }
+        }
+    }
+
+    private void drain(SimHost host) {
+        RecordedHost running = host.running();
+        if (running != null) {
+            world.trace().on(host.id(), 25, () -> "DRAINS");
+            drains.add(new Drain(host, running, running.drain()));
+            world.scheduler().after(chance.exponential(3 * timeoutNanos), () -> resume(host));
+        }
+    }
+
+    private void resume(SimHost host) {
+        RecordedHost running = host.running();
+        if (running != null && running.isDraining()) {
+            world.trace().on(host.id(), 26, () -> "accepts leaders again");
+            running.resume();
+        }
+    }
+
+    /** Creates a group on this host and on up to two others. A damaged disk needs two others. */
     private FurtherGroup create(SimHost first) {
         List<SimHost> founders = new ArrayList<>(List.of(first));
         List<SimHost> others = new ArrayList<>(hosts);
         others.remove(first);
-        int size = chance.chance(0.7) ? MAX_FOUNDERS : (int) chance.between(1, MAX_FOUNDERS - 1);
+        boolean small = world.plan().decay().isNone() && chance.chance(0.2);
+        int size = small ? (int) chance.between(1, MAX_FOUNDERS - 1) : MAX_FOUNDERS;
         while (founders.size() < size && !others.isEmpty()) {
             founders.add(others.remove(chance.below(others.size())));
         }
@@ -100,37 +144,7 @@ final class FurtherGroups implements SimHost.User {
         group.nodes().forEach(node -> reachSoon(node, Goal.REMOVED));
     }
 
-    /** Adds a member. Its node often starts only after the leader has stopped sending to it. */
-    private void addMember(FurtherGroup group, RaftNode<?> caller) {
-        List<SimHost> free =
-                hosts.stream().filter(host -> group.on(host) == null).toList();
-        if (free.isEmpty()) {
-            return;
-        }
-        addMember(group, caller, chance.pick(free), chance.between(0, 4 * timeoutNanos));
-    }
-
-    private void addMember(FurtherGroup group, RaftNode<?> caller, SimHost host, long startAfterNanos) {
-        GroupOnHost added = group.add(host, Membership.NONE);
-        world.scheduler().after(startAfterNanos, () -> reach(added, Goal.RUNNING));
-        MemberInfo info = MemberInfo.at(SimHost.addressOf(host.id()));
-        change(
-                caller,
-                chance.chance(0.5)
-                        ? new MembershipStep.AddVoter(host.id(), info)
-                        : new MembershipStep.AddLearner(host.id(), info));
-    }
-
-    /** Removes a member from its group, and then the group from the host of that member. */
-    private void removeMember(GroupOnHost member, RaftNode<?> caller) {
-        change(caller, new MembershipStep.Remove(member.host().id())).thenRun(() -> reachSoon(member, Goal.REMOVED));
-    }
-
-    private CompletableFuture<?> change(RaftNode<?> caller, MembershipStep step) {
-        return caller.changeMembership(MembershipChange.of(step), Duration.ofNanos(10 * timeoutNanos));
-    }
-
-    private static void reach(GroupOnHost node, Goal goal) {
+    static void reach(GroupOnHost node, Goal goal) {
         node.setGoal(goal);
         node.update();
     }
@@ -147,12 +161,10 @@ final class FurtherGroups implements SimHost.User {
     /** Starts the groups of the host a little later, as a program does after a restart. */
     @Override
     public void started(SimHost host) {
-        for (FurtherGroup group : all) {
-            GroupOnHost node = group.on(host);
-            if (node != null) {
-                world.scheduler().after(shortDelay(), node::update);
-            }
+        if (chance.chance(0.4)) {
+            world.scheduler().after(1, () -> GroupOnHost.startAll(host, chance.chance(0.9)));
         }
+        host.replicas().forEach(node -> world.scheduler().after(shortDelay(), node::update));
     }
 
     /** Sometimes creates or removes a group, so that the power fails while the host changes its catalog. */
@@ -168,19 +180,22 @@ final class FurtherGroups implements SimHost.User {
             if (!creates) {
                 remove(group);
             }
-            node.updateInPowerFailure(chance.below(creates ? 24 : 5));
+            node.updateInPowerFailure(chance.below(creates ? 16 : 6));
         }
     }
 
-    /** Ends the workload, and starts all closed nodes whose hosts run. */
+    /** Ends the workload and the draining, and starts all closed nodes whose hosts run. */
     void healed() {
         healed = true;
+        moves.stop();
+        hosts.forEach(this::resume);
         all.forEach(group -> group.nodes().forEach(node -> reach(node, Goal.RUNNING)));
     }
 
     /** Returns why a group is not at rest; empty if all are. */
     String reasonToWait() {
-        String reason = "";
+        drains.removeIf(drain -> drain.result().isDone() || drain.host().running() != drain.run());
+        String reason = drains.isEmpty() ? "" : "host " + drains.get(0).host().id() + " does not finish draining";
         for (FurtherGroup group : existing) {
             // A host may have been paused when a call was due.
             group.nodes().forEach(GroupOnHost::update);
@@ -188,6 +203,11 @@ final class FurtherGroups implements SimHost.User {
             reason = reason.isEmpty() ? ofGroup : reason;
         }
         return reason;
+    }
+
+    /** Returns the status of each running replica, one in a line. */
+    String statuses() {
+        return existing.stream().map(FurtherGroup::statuses).collect(Collectors.joining());
     }
 
     /**
@@ -210,11 +230,17 @@ final class FurtherGroups implements SimHost.User {
                 boolean free = group.on(host) == null
                         && !world.checks().currentMembership().isMember(host.id());
                 if (free && group.leaders().size() == 1) {
-                    addMember(group, group.leaders().get(0), host, 2 * timeoutNanos);
+                    moves.add(group, host, 2 * timeoutNanos);
                     return world.scheduler().now() + 2 * timeoutNanos;
                 }
             }
         }
         return 0;
+    }
+
+    /** Adds the work of the hosts and of the groups to the statistics, at the end of the simulation. */
+    void countWork() {
+        hosts.forEach(SimHost::countWork);
+        all.forEach(FurtherGroup::countWork);
     }
 }

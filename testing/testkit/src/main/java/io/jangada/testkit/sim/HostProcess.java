@@ -10,14 +10,19 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
+import io.jangada.node.NodeConfig;
 import io.jangada.node.SharedTransport;
 import io.jangada.node.Worker;
+import io.jangada.storage.SharedLog;
 import io.jangada.storage.disk.Disk;
-import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.sim.SimProcess.Part;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The environment of one run of a host. It runs the workers of the host and of its further groups in virtual time. */
@@ -25,24 +30,44 @@ final class HostProcess implements HostEnvironment {
     private static final long LOOP_DELAY_NANOS = 10_000;
 
     private final SimWorld world;
-    private final HostDisks disks;
+    private final SimHost host;
     private final DriftingClock clock;
     private final Pause pause;
     private final SimRandom chance;
-    private final long incarnation;
-    /** The runners that became due during a pause of the process. */
+    /** The runners that became due while they could not run. */
     private final List<Runner> paused = new ArrayList<>();
 
+    private final List<Runner> loops = new ArrayList<>();
+    /** The journals of the groups, which pass their writes to the last one: the journal of the host. */
+    private final Deque<Runner> journals = new ArrayDeque<>();
+
     private @Nullable SharedTransport shared;
+    private @Nullable SharedLog log;
+    /** The replica whose node the host is starting. */
+    private @Nullable GroupOnHost starting;
+
     private boolean ended;
 
-    HostProcess(SimWorld world, HostDisks disks, DriftingClock clock, Pause pause, SimRandom chance, long incarnation) {
+    HostProcess(SimWorld world, SimHost host, DriftingClock clock, Pause pause, SimRandom chance) {
         this.world = world;
-        this.disks = disks;
+        this.host = host;
         this.clock = clock;
         this.pause = pause;
         this.chance = chance;
-        this.incarnation = incarnation;
+    }
+
+    SharedLog log() {
+        return requireNonNull(log, "the host has not started");
+    }
+
+    /** Runs the loops of the further groups at once, whatever is scheduled. */
+    void runLoopsNow() {
+        loops.forEach(Runner::runNow);
+    }
+
+    /** Runs the journals at once. */
+    void runJournalsNow() {
+        journals.forEach(Runner::runNow);
     }
 
     /** Returns the transport for a node that the caller runs next to those of the host. */
@@ -56,17 +81,29 @@ final class HostProcess implements HostEnvironment {
 
     @Override
     public Disk openCatalog() {
-        return disks.catalog();
+        return host.folders().open(SimFolders.CATALOG);
     }
 
     @Override
     public Disk open(GroupId group) {
-        return disks.open(group);
+        return host.folders().open(group);
     }
 
     @Override
     public void delete(GroupId group) throws IOException {
-        disks.delete(group);
+        host.folders().delete(group);
+    }
+
+    @Override
+    public void opened(SharedLog value) {
+        log = value;
+    }
+
+    @Override
+    public LocalNode.Ports portsOf(NodeConfig config, LocalNode.Ports ports) throws IOException {
+        starting = host.replicaOf(config.group());
+        return requireNonNull(starting, "the simulation has not placed this group")
+                .observe(config, ports);
     }
 
     @Override
@@ -79,34 +116,68 @@ final class HostProcess implements HostEnvironment {
         return chance.next();
     }
 
-    /** Returns the incarnation of the checked node, because all folders of a simulated host are lost together. */
     @Override
     public long newIncarnation() {
-        return incarnation;
+        return chance.next() | 1;
     }
 
     @Override
     public SharedTransport share(NodeId self, Transport transport, Timing timing) {
         SharedTransport created = SharedTransport.assemble(self, transport, timing, clock, newSeed());
-        created.workers().forEach(worker -> new Runner(worker, LOOP_DELAY_NANOS, () -> true).start());
+        for (Worker worker : created.workers()) {
+            boolean writes = worker.roleName().equals("journal");
+            LongSupplier delay = writes ? this::syncNanos : () -> chance.exponential(LOOP_DELAY_NANOS);
+            Runner runner = new Runner(worker, writes ? Part.JOURNAL : Part.BACKGROUND, delay, () -> true, () -> {});
+            if (writes) {
+                journals.addLast(runner);
+            }
+            runner.start();
+        }
         shared = created;
         return created;
     }
 
+    private long syncNanos() {
+        FaultPlan.DiskWeather disk = world.plan().disk();
+        long nanos = disk.minSyncNanos() + chance.exponential(disk.meanExtraNanos());
+        if (world.scheduler().now() < world.plan().chaosNanos() && chance.chance(disk.stallProbability())) {
+            world.stats().host(HostEvent.SYNC_STALLED, 1);
+            nanos += chance.exponential(disk.stallNanos());
+        }
+        return nanos;
+    }
+
     @Override
     public void start(LocalNode<?> node) {
-        long delayNanos = LOOP_DELAY_NANOS;
-        for (Worker worker : node.workers()) {
-            new Runner(worker, delayNanos, () -> isRunning(node.status())).start();
-            // The loop is the first worker. The others are as slow as the disk.
-            delayNanos = world.plan().disk().meanExtraNanos();
+        GroupOnHost replica = requireNonNull(starting);
+        BooleanSupplier isRunning = () -> isRunning(replica, node.status());
+        Runnable observation = () -> {
+            if (isRunning.getAsBoolean()) {
+                replica.loopTurned(node.status());
+            }
+        };
+        for (Part part : Part.values()) {
+            long meanNanos = part == Part.SNAPSHOT || part == Part.BACKGROUND
+                    ? world.plan().disk().meanExtraNanos()
+                    : LOOP_DELAY_NANOS;
+            Runner runner = new Runner(
+                    node.workers().get(List.of(Part.values()).indexOf(part)),
+                    part,
+                    () -> chance.exponential(meanNanos),
+                    isRunning,
+                    part == Part.LOOP ? observation : () -> {});
+            if (part == Part.LOOP) {
+                loops.add(runner);
+            } else if (part == Part.JOURNAL) {
+                journals.addFirst(runner);
+            }
+            runner.start();
         }
     }
 
-    private boolean isRunning(NodeStatus status) {
+    private static boolean isRunning(GroupOnHost replica, NodeStatus status) {
         if (status.health() == NodeStatus.Health.FAILED) {
-            String message = "node " + status.raft().self() + " of a further group has failed: " + status.failure();
-            world.checks().report(new SafetyViolation("NoFailure", message));
+            replica.failed(status);
         }
         return status.health() == NodeStatus.Health.RUNNING;
     }
@@ -121,28 +192,30 @@ final class HostProcess implements HostEnvironment {
         ended = true;
     }
 
-    private void awaitEndOfPause() {
+    private void retryPausedLater() {
         world.scheduler().after(1 + chance.exponential(world.plan().timing().heartbeatIntervalNanos()), () -> {
-            if (isPaused() && !ended) {
-                awaitEndOfPause();
-            } else {
-                paused.forEach(Runner::wake);
-                paused.clear();
-            }
+            paused.forEach(Runner::wake);
+            paused.clear();
         });
     }
 
     /** Runs a worker when it has work or its deadline has come, and at no other time. */
     private final class Runner {
         private final Worker worker;
-        private final long meanDelayNanos;
+        private final Part part;
+        private final LongSupplier delayNanos;
         private final BooleanSupplier isRunning;
+        private final Runnable afterTurn;
         private long plannedNanos = Long.MAX_VALUE;
+        /** True if a turn is planned for new work. Further work does not shorten its delay. */
+        private boolean woken;
 
-        Runner(Worker worker, long meanDelayNanos, BooleanSupplier isRunning) {
+        Runner(Worker worker, Part part, LongSupplier delayNanos, BooleanSupplier isRunning, Runnable afterTurn) {
             this.worker = worker;
-            this.meanDelayNanos = meanDelayNanos;
+            this.part = part;
+            this.delayNanos = delayNanos;
             this.isRunning = isRunning;
+            this.afterTurn = afterTurn;
         }
 
         void start() {
@@ -151,7 +224,10 @@ final class HostProcess implements HostEnvironment {
         }
 
         private void wake() {
-            plan(world.scheduler().now() + 1_000 + chance.exponential(meanDelayNanos));
+            if (!woken) {
+                woken = true;
+                plan(world.scheduler().now() + 1_000 + delayNanos.getAsLong());
+            }
         }
 
         private void plan(long atNanos) {
@@ -160,6 +236,7 @@ final class HostProcess implements HostEnvironment {
                 world.scheduler().at(atNanos, () -> {
                     if (plannedNanos == atNanos && !ended) {
                         plannedNanos = Long.MAX_VALUE;
+                        woken = false;
                         run();
                     }
                 });
@@ -167,13 +244,20 @@ final class HostProcess implements HostEnvironment {
         }
 
         private void run() {
-            if (isPaused()) {
+            if (isPaused() || (part == Part.JOURNAL && !pause.mayRun(part))) {
                 if (paused.isEmpty()) {
-                    awaitEndOfPause();
+                    retryPausedLater();
                 }
                 paused.add(this);
-            } else if (isRunning.getAsBoolean()) {
+            } else {
+                runNow();
+            }
+        }
+
+        void runNow() {
+            if (isRunning.getAsBoolean()) {
                 long deadlineNanos = worker.runOnce(clock.nanoTime());
+                afterTurn.run();
                 if (deadlineNanos != Long.MAX_VALUE) {
                     plan(Math.max(world.scheduler().now() + 1_000, clock.whenIs(deadlineNanos)));
                 }

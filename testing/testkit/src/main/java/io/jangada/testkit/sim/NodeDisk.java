@@ -1,15 +1,13 @@
 package io.jangada.testkit.sim;
 
 import io.jangada.api.ClusterId;
-import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.GroupId;
 import io.jangada.core.model.NodeId;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
-import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
-import io.jangada.testkit.disk.DiskOperation;
-import io.jangada.testkit.disk.Faults;
+import io.jangada.testkit.disk.FailedForce;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.disk.Survival;
 import java.io.IOException;
@@ -17,12 +15,14 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of a node, with the production log and snapshots. It survives restarts. */
+/** The disk of a node or of its host, with the production log and snapshots. It survives restarts. */
 final class NodeDisk {
     private static final ClusterId CLUSTER = new ClusterId(0x51);
-    private static final long CAPACITY_BYTES = 1L << 40;
 
-    private final SimDisk disk;
+    private final SimFolders folders;
+    /** The folder with the log of the checked group. */
+    private final GroupId logFolder;
+
     private final LogIdentity identity;
     private final LogOptions options;
     private final SimRandom chance;
@@ -35,14 +35,16 @@ final class NodeDisk {
     private boolean endsWithCheckpoint;
     private boolean hasDamagedSnapshots;
     private long spoiled;
-    private boolean filled;
+    /** True if a sync may have failed since the disk was last opened. */
+    private boolean unreliable;
     /** True if writes may have failed for lack of space since the disk was last opened. */
     private boolean overflowed;
 
     NodeDisk(NodeId node, SimRandom chance, FaultPlan plan) {
         this.chance = chance;
         this.decay = plan.decay();
-        this.disk = new SimDisk("disk of node " + node);
+        this.folders = new SimFolders(node, plan.has(Fault.FULL_DISK));
+        this.logFolder = plan.has(Activity.HOSTS) ? SimFolders.SHARED_LOG : GroupId.FIRST;
         this.identity = new LogIdentity(CLUSTER, node);
         this.options = LogOptions.DEFAULT
                 .withSegmentBytes((int) chance.between(16 << 10, 40 << 10))
@@ -51,10 +53,10 @@ final class NodeDisk {
         this.snapshotOptions = SnapshotOptions.DEFAULT
                 .withRetained((int) chance.between(1, 3))
                 .withChunkBytes((int) chance.between(64, 1_000));
-        if (plan.has(Fault.FULL_DISK)) {
-            // A node measures unlimited space only once.
-            disk.setCapacity(CAPACITY_BYTES);
-        }
+    }
+
+    SimFolders folders() {
+        return folders;
     }
 
     /** Returns the incarnation of the data folder; 0 before it is opened for the first time. */
@@ -62,11 +64,19 @@ final class NodeDisk {
         return incarnation;
     }
 
-    /** Damages the disk at random. Returns the damaged sectors. */
-    List<DiskDamager.DamagedSector> decay() throws IOException {
+    /** Records the incarnation of the host on this disk. */
+    void setIncarnation(long value) {
+        incarnation = value;
+    }
+
+    /** Damages a folder at random. Returns the damaged sectors. */
+    List<DiskDamager.DamagedSector> decay(GroupId folder) throws IOException {
+        // In a shared log, the latest write proves the earlier ones of all groups durable.
+        boolean provenByItself = endsWithCheckpoint && !folder.equals(SimFolders.SHARED_LOG);
         List<DiskDamager.DamagedSector> damage =
-                new DiskDamager(disk, chance, decay, endsWithCheckpoint).damage(interrupted);
-        hasDamagedSnapshots |= damage.stream().anyMatch(DiskDamager.DamagedSector::mayHitSnapshots);
+                new DiskDamager(folders.open(folder), chance, decay, provenByItself).damage(interrupted);
+        hasDamagedSnapshots |=
+                folder.equals(GroupId.FIRST) && damage.stream().anyMatch(DiskDamager.DamagedSector::mayHitSnapshots);
         return damage;
     }
 
@@ -82,67 +92,65 @@ final class NodeDisk {
         return count;
     }
 
-    SegmentedLog open() throws IOException {
-        disk.setFaults(Faults.NONE);
+    /** Ends the failures of the previous run. Call this before each start. */
+    void prepareStart() {
+        folders.endFailures();
         interrupted = false;
         endsWithCheckpoint = false;
         if (overflowed) {
             free();
         }
         overflowed = false;
-        SegmentedLog log = SegmentedLog.open(disk, identity, options);
+        unreliable = false;
+    }
+
+    /** Opens the log of a single node. */
+    SegmentedLog open() throws IOException {
+        SegmentedLog log = SegmentedLog.open(folders.open(GroupId.FIRST), identity, options);
         incarnation = log.incarnation();
         return log;
     }
 
-    SnapshotStore openSnapshots(SegmentedLog log) throws IOException {
-        return SnapshotFiles.open(log, snapshotOptions);
+    SnapshotOptions snapshotOptions() {
+        return snapshotOptions;
     }
 
-    /**
-     * Leaves only this number of bytes free. If that is less than a few segments, writes can fail. With 0, even writes
-     * into existing files fail, as on a file system that copies on write.
-     */
+    /** Leaves only this number of bytes free. If that is less than a few segments, writes can fail. */
     void fill(long usableBytes) {
-        disk.setCapacity(CAPACITY_BYTES);
-        disk.setCapacity(CAPACITY_BYTES - disk.usableBytes() + usableBytes);
-        if (usableBytes == 0) {
-            disk.setFaults(NodeDisk::rejectWrite);
-        }
-        filled = true;
+        folders.fill(usableBytes);
         overflowed |= usableBytes < 4L * options.segmentBytes();
-    }
-
-    private static void rejectWrite(DiskOperation operation, long number, String file) throws IOException {
-        if (operation == DiskOperation.WRITE) {
-            throw new IOException("cannot write " + file + ": no space left on device");
-        }
     }
 
     /** Reverts {@link #fill}. Returns whether the disk was filled. */
     boolean free() {
-        boolean before = filled;
-        if (filled) {
-            disk.setFaults(Faults.NONE);
-            disk.setCapacity(CAPACITY_BYTES);
-        }
-        filled = false;
-        return before;
+        return folders.free();
     }
 
-    /** Returns whether a lack of space on this disk has caused the failure of its node. */
+    /** Lets the next sync of the shared log fail. */
+    void failNextSync() {
+        folders.failNextSync(chance.pick(List.of(FailedForce.values())));
+        unreliable = true;
+    }
+
+    /** Returns whether an operation may fail, or may have failed since the start. */
+    boolean mayFail() {
+        return overflowed || unreliable;
+    }
+
+    /** Returns whether a lack of space or a failed sync on this disk has caused a failure. */
     boolean hasCaused(@Nullable Throwable failure) {
-        for (Throwable cause = failure; overflowed && cause != null; cause = cause.getCause()) {
-            if (String.valueOf(cause.getMessage()).contains("no space left")) {
+        return (overflowed && mentions(failure, SimFolders.NO_SPACE))
+                || (unreliable && mentions(failure, SimFolders.FAILED_SYNC));
+    }
+
+    /** Returns whether the message of a failure or of one of its causes has this text. */
+    static boolean mentions(@Nullable Throwable failure, String text) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (String.valueOf(cause.getMessage()).contains(text)) {
                 return true;
             }
         }
         return false;
-    }
-
-    /** Lets all operations fail after this number of further ones, as before a power failure. */
-    void failAfter(long operations) {
-        disk.setFaults(Faults.powerFailureAfter(disk.operations() + operations));
     }
 
     /** Records a completed sync of the log, and whether it had only a checkpoint. */
@@ -152,8 +160,8 @@ final class NodeDisk {
 
     /** Ends the process. All written data survives. */
     void kill() {
-        interrupted |= !disk.unsyncedFiles().isEmpty();
-        disk.kill();
+        interrupted |= folders.hasUnsynced(logFolder);
+        folders.all().forEach(SimDisk::kill);
     }
 
     /** Simulates a power failure: a random part of the unsynced sectors is lost or torn. */
@@ -161,8 +169,8 @@ final class NodeDisk {
         double whole = chance.chance(0.25) ? 0 : chance.unit();
         double torn = chance.chance(0.33) ? 0 : chance.unit() * 0.3;
         boolean spoils = !decay.isNone() && chance.chance(decay.spoiledProbability());
-        interrupted |= !disk.unsyncedFiles().isEmpty();
-        disk.crash(new Survival() {
+        interrupted |= folders.hasUnsynced(logFolder);
+        Survival survival = new Survival() {
             @Override
             public int bytesOf(String file, long sectorOffset) {
                 if (chance.chance(torn)) {
@@ -184,6 +192,7 @@ final class NodeDisk {
             public boolean keepsDirectoryChange(int number) {
                 return chance.chance(0.5);
             }
-        });
+        };
+        folders.all().forEach(folder -> folder.crash(survival));
     }
 }

@@ -10,6 +10,7 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.testkit.check.SafetyChecks;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A log that reports writes and syncs to the checkers. */
 final class ObservedStorage implements Storage {
@@ -17,11 +18,12 @@ final class ObservedStorage implements Storage {
     private final Storage storage;
     private final SafetyChecks checks;
     private final SimStats stats;
-    private final NodeDisk disk;
+    private final Consumer<Boolean> afterSync;
     private boolean hasUnsyncedBatches;
 
-    ObservedStorage(NodeId node, Storage storage, NodeDisk disk, SimWorld world) {
-        this.disk = disk;
+    /** @param afterSync gets whether a completed sync had only a checkpoint */
+    ObservedStorage(NodeId node, Storage storage, Consumer<Boolean> afterSync, SimWorld world) {
+        this.afterSync = afterSync;
         this.node = node;
         this.storage = storage;
         this.checks = world.checks();
@@ -62,13 +64,18 @@ final class ObservedStorage implements Storage {
     public void sync() throws IOException {
         storage.sync();
         checks.synced(node);
-        disk.synced(!hasUnsyncedBatches);
+        afterSync.accept(!hasUnsyncedBatches);
         hasUnsyncedBatches = false;
     }
 
     @Override
     public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
         return storage.read(fromIndex, toIndex, maxBytes);
+    }
+
+    @Override
+    public boolean sharesSync() {
+        return storage.sharesSync();
     }
 
     @Override

@@ -4,12 +4,17 @@ import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
+import io.jangada.api.HostStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +35,21 @@ interface RecordedHost {
     HostBuilder builder();
 
     <R> Jangada<R> group(GroupId group, StateMachine<R> stateMachine);
+
+    <R> Map<GroupId, RaftNode<R>> startGroups(Function<GroupId, ? extends StateMachine<R>> stateMachines)
+            throws IOException;
+
+    <R> Map<GroupId, RaftNode<R>> startGroups(
+            Function<GroupId, ? extends StateMachine<R>> stateMachines, BiConsumer<GroupId, Jangada<R>> settings)
+            throws IOException;
+
+    CompletableFuture<List<GroupId>> drain();
+
+    void resume();
+
+    boolean isDraining();
+
+    HostStatus status();
 
     List<GroupId> groups();
 

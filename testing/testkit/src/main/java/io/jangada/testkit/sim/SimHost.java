@@ -1,20 +1,34 @@
 package io.jangada.testkit.sim;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.HostBuilder;
 import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
+import io.jangada.api.HostStatus;
 import io.jangada.api.spi.Transport;
+import io.jangada.core.config.Limits;
 import io.jangada.core.model.NodeId;
+import io.jangada.storage.SharedLog;
+import io.jangada.storage.SharedLogUsage;
+import io.jangada.storage.SharedLogView;
 import io.jangada.testkit.check.SafetyViolation;
 import java.io.IOException;
-import java.util.function.BooleanSupplier;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The production {@link RaftHost} on the machine of a simulated node, in simulations with {@link Activity#HOSTS}. It
- * starts, pauses and stops with that node, which shares its transport and its heartbeats.
+ * starts, pauses and stops with that node, which shares its log, its transport and its heartbeats.
  */
 final class SimHost {
-    private static final int SEGMENT_BYTES = 16 << 10;
+    /** More than the groups that each table of a shared log lists. */
+    private static final int CROWD = 70;
+
+    private static final long FIRST_OF_CROWD = 1_000;
 
     /** The program that uses a host. */
     interface User {
@@ -27,21 +41,26 @@ final class SimHost {
 
     private record Run(RecordedHost host, HostProcess process, IdleDetector transport) {}
 
+    private final SimNode node;
     private final NodeId id;
     private final SimWorld world;
     private final DriftingClock clock;
-    private final BooleanSupplier checkedNodeLeads;
     private final SimRandom chance;
-    private HostDisks disks = new HostDisks();
+    /** The latest replica of each further group, including removed ones. */
+    private final Map<GroupId, GroupOnHost> replicas = new LinkedHashMap<>();
+
     private @Nullable Run run;
     private @Nullable User user;
-    private boolean wiped;
+    /** True from a failure of the disk until the restart that it causes. */
+    private boolean failed;
 
-    SimHost(NodeId id, SimWorld world, DriftingClock clock, BooleanSupplier checkedNodeLeads) {
+    private long syncsAtLatestWrite;
+
+    SimHost(SimNode node, NodeId id, SimWorld world, DriftingClock clock) {
+        this.node = node;
         this.id = id;
         this.world = world;
         this.clock = clock;
-        this.checkedNodeLeads = checkedNodeLeads;
         this.chance = world.chance().fork("host " + id);
     }
 
@@ -53,65 +72,153 @@ final class SimHost {
         return id;
     }
 
-    HostDisks disks() {
-        return disks;
+    SimFolders folders() {
+        return node.disk().folders();
     }
 
     /** Returns whether this host has lost its data once. */
     boolean isWiped() {
-        return wiped;
+        return node.isWiped();
     }
 
     void setUser(User value) {
         user = value;
     }
 
-    /** Returns the host for its user; null while it is stopped or paused. Each start creates another object. */
-    @Nullable
-    RecordedHost running() {
-        return run == null || run.process().isPaused() ? null : run.host();
+    void place(GroupId group, GroupOnHost replica) {
+        replicas.put(group, replica);
     }
 
-    /** Starts the host, if the simulation has hosts. Returns the transport for the checked node. */
-    Transport start(Transport network, long incarnation, Pause pause, SimProcess.Factory factory) {
-        if (!world.plan().has(Activity.HOSTS)) {
-            return network;
-        }
-        HostProcess process = new HostProcess(world, disks, clock, pause, chance, incarnation);
-        IdleDetector transport = new IdleDetector(id, world, factory.hostTransport(network), this::leads);
+    /** Returns null if this host has never had a replica of the group, and for the checked group. */
+    @Nullable
+    GroupOnHost replicaOf(GroupId group) {
+        return replicas.get(group);
+    }
+
+    Collection<GroupOnHost> replicas() {
+        return replicas.values();
+    }
+
+    /** Returns the host for its user; null while it is stopped, paused or failed. Each start creates another object. */
+    @Nullable
+    RecordedHost running() {
+        return run == null || failed || run.process().isPaused() ? null : run.host();
+    }
+
+    boolean isDraining() {
+        return run != null && run.host().isDraining();
+    }
+
+    /**
+     * Starts the host, and returns the log of the checked node.
+     *
+     * @param network returns the transport for the incarnation of the host
+     */
+    SharedLogView start(LongFunction<Transport> network, Pause pause, SimProcess.Factory factory) throws IOException {
+        HostProcess process = new HostProcess(world, this, clock, pause, chance);
         Coverage coverage = world.stats().coverage();
-        try {
-            RaftHost host = RecordedHost.of(null, coverage)
-                    .builder()
-                    .self(id, addressOf(id))
-                    .timing(world.plan().timing())
-                    .segmentBytes(SEGMENT_BYTES)
-                    .transport(config -> transport)
-                    .environment(process)
-                    .start();
-            run = new Run(RecordedHost.of(host, coverage), process, transport);
-        } catch (IOException e) {
-            world.checks().report(new SafetyViolation("Recovery", "host " + id + " does not start: " + e));
-            return network;
-        }
+        IdleDetector[] transport = new IdleDetector[1];
+        RaftHost host = configure(RecordedHost.of(null, coverage).builder())
+                .transport(config -> {
+                    Transport faulty = factory.hostTransport(network.apply(config.incarnation()));
+                    transport[0] = new IdleDetector(id, world, new ObservedGroups(this, faulty), this::leads);
+                    return transport[0];
+                })
+                .environment(process)
+                .start();
+        run = new Run(RecordedHost.of(host, coverage), process, transport[0]);
+        failed = false;
+        addCrowd(process.log());
         if (user != null) {
             user.started(this);
         }
-        return process.transportOf(GroupId.FIRST);
+        return process.log().open(GroupId.FIRST, folders().open(GroupId.FIRST));
+    }
+
+    /** Draws other settings for each start. The segments are so small that a few syncs fill one. */
+    private HostBuilder configure(HostBuilder builder) {
+        Limits limits = world.plan().limits();
+        if (!limits.equals(Limits.DEFAULT) && chance.chance(0.3)) {
+            builder.memoryLimit(8L * limits.maxCommandBytes());
+        }
+        return builder.self(id, addressOf(id))
+                .timing(world.plan().timing())
+                .limits(limits)
+                .segmentBytes((int) chance.between(32 << 10, 96 << 10));
+    }
+
+    /** Rarely adds empty groups to a new log. They never run. */
+    private void addCrowd(SharedLog log) throws IOException {
+        if (log.groups().isEmpty() && chance.chance(0.01)) {
+            world.stats().host(HostEvent.CROWDED_LOG, 1);
+            for (int number = 0; number < CROWD; number++) {
+                GroupId group = new GroupId(FIRST_OF_CROWD + number);
+                log.open(group, folders().open(group)).close();
+                folders().delete(group);
+            }
+        }
+    }
+
+    /** Returns the transport of the running host for the checked node. */
+    Transport transport() {
+        return requireNonNull(run).process().transportOf(GroupId.FIRST);
     }
 
     private boolean leads(GroupId group) {
-        if (group.equals(GroupId.FIRST)) {
-            return checkedNodeLeads.getAsBoolean();
-        }
-        return run != null
-                && run.host()
-                        .node(group)
-                        .filter(node -> node.status().raft().leads())
-                        .isPresent();
+        GroupOnHost replica = replicas.get(group);
+        return replica == null ? node.leads() : replica.leads();
     }
 
-    /** Stops the host. Without a power failure, half of the running hosts are closed and the others are killed. */
+    /** Records that the writes of one group have become durable. */
+    void writesSynced() {
+        if (run != null) {
+            long syncs = run.process().log().usage().syncs();
+            world.stats().host(HostEvent.SYNC_SHARED, syncs == syncsAtLatestWrite ? 1 : 0);
+            syncsAtLatestWrite = syncs;
+        }
+    }
+
+    /** Lets the leaders on this host prepare a write, so that the next sync has the records of several groups. */
+    void queueWrites() {
+        if (run != null && !failed) {
+            replicas.values().stream().filter(GroupOnHost::leads).forEach(GroupOnHost::propose);
+            run.process().runLoopsNow();
+        }
+    }
+
+    /** Writes the shared log at once. The power must fail next. */
+    void writeNow() {
+        if (run != null) {
+            run.process().runJournalsNow();
+        }
+    }
+
+    /** Returns whether a fault of the disk has caused this failure. In that case, the host restarts soon. */
+    boolean restartsAfter(@Nullable Throwable failure) {
+        if (!node.disk().hasCaused(failure)) {
+            return false;
+        }
+        if (!failed && run != null) {
+            failed = true;
+            restartLater(run.process(), failure);
+        }
+        return true;
+    }
+
+    private void restartLater(HostProcess ending, @Nullable Throwable failure) {
+        world.scheduler().after(1 + chance.exponential(world.plan().timing().heartbeatIntervalNanos()), () -> {
+            if (run == null || run.process() != ending) {
+                return;
+            }
+            if (node.isInTurn()) {
+                restartLater(ending, failure);
+            } else {
+                node.restartAfterDiskFailure(failure);
+            }
+        });
+    }
+
+    /** Stops the host. Without a power failure, half of the healthy hosts are closed and the others are killed. */
     void stop(boolean powerFailure) {
         Run ending = run;
         if (ending == null) {
@@ -121,20 +228,41 @@ final class SimHost {
             world.stats().deed(Deed.IDLE_LEADER_STOPPED);
         }
         if (running() != null) {
-            if (!powerFailure && chance.chance(0.5)) {
+            checkStatus(ending.host());
+            if (!powerFailure && !node.disk().mayFail() && chance.chance(0.5)) {
                 ending.host().close();
             } else if (powerFailure && user != null) {
                 user.beforePowerFailure(this);
             }
         }
+        countWork();
+        if (powerFailure && folders().hasUnsynced(SimFolders.SHARED_LOG)) {
+            world.stats().host(HostEvent.WRITE_INTERRUPTED, 1);
+        }
         run = null;
         ending.process().close();
-        disks.stop(powerFailure, chance);
+        replicas.values().forEach(GroupOnHost::stopped);
     }
 
-    /** Deletes all data of the stopped host. */
-    void wipe() {
-        disks = new HostDisks();
-        wiped = true;
+    private void checkStatus(RecordedHost host) {
+        long running = replicas.values().stream()
+                .filter(replica -> replica.node() != null)
+                .count();
+        HostStatus status = host.status();
+        if (status.groups().running() + status.groups().failed() != running) {
+            String message = "host " + id + " runs " + running + " further groups, but reports " + status;
+            world.checks().report(new SafetyViolation("HostCatalog", message));
+        }
+    }
+
+    /** Adds the counters of the host to the statistics. Call this once, at the end of each run of the host. */
+    void countWork() {
+        if (run != null) {
+            HostStatus.Memory memory = run.host().status().memory();
+            world.stats().host(HostEvent.MEMORY_EXHAUSTED, memory.rejectedRequests() + memory.droppedMessages());
+            SharedLogUsage usage = run.process().log().usage();
+            world.stats().host(HostEvent.SEGMENT_RECLAIMED, usage.removedSegments());
+            world.stats().host(HostEvent.RECORD_MOVED, usage.movedRecords());
+        }
     }
 }

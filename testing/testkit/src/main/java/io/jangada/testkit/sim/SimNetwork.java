@@ -336,7 +336,7 @@ final class SimNetwork {
                             message.to(),
                             MessageFingerprint.of(message),
                             () -> (isChecked(group) ? "" : "g" + group + " ") + message.from() + "> "
-                                    + MessageText.of(message));
+                                    + MessageText.of(ObservedGroups.contentOf(message)));
         }
         AnnouncedVersion version = world.roster().versionOf(message.to());
         if (isChecked(group) && !version.reads(message)) {

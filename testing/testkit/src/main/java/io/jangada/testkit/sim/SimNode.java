@@ -5,6 +5,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.RaftNode;
 import io.jangada.api.Witness;
+import io.jangada.api.spi.Transport;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.model.Membership;
@@ -42,7 +43,7 @@ final class SimNode {
         this.watch = new StatusWatch(id, world);
         long drift = world.plan().clockDriftPpm();
         this.clock = new DriftingClock(world.scheduler(), chance.between(-drift, drift), chance.next() >> 20);
-        this.host = new SimHost(id, world, clock, this::leads);
+        this.host = new SimHost(this, id, world, clock);
         this.stateMachine = new SimStateMachine(id, world);
     }
 
@@ -61,6 +62,10 @@ final class SimNode {
 
     SimHost host() {
         return host;
+    }
+
+    NodeDisk disk() {
+        return disk;
     }
 
     boolean isWitness() {
@@ -135,22 +140,30 @@ final class SimNode {
             return;
         }
         retired = false;
-        SimNodeStart.Stores stores = new SimNodeStart(id, disk, world).open();
+        Pause pause = new Pause(world);
+        SimNodeStart.Stores stores = new SimNodeStart(host, disk, world)
+                .open(() -> host.start(ofHost -> attachHost(ofHost, pause), pause, factory));
         if (stores == null) {
             return;
         }
         stateMachine = stateMachine.restarted();
-        Pause pause = new Pause(world);
         Machine machine = new Machine(
                 config(),
                 stores.log(),
                 stores.snapshots(),
-                host.start(network.attach(id, incarnation(), pause::afterCall), incarnation(), pause, factory),
+                world.plan().has(Activity.HOSTS)
+                        ? host.transport()
+                        : network.attach(id, incarnation(), pause::afterCall),
                 isWitness() ? new Witness<>() : stateMachine,
                 clock.pausable(pause),
                 world.plan().operations().snapshotEntries(),
                 chance.next());
         launch(machine, pause);
+    }
+
+    private Transport attachHost(long hostIncarnation, Pause pause) {
+        disk.setIncarnation(hostIncarnation);
+        return network.attach(id, hostIncarnation, pause::afterCall);
     }
 
     /** Starts the process unless it is running, perhaps with a newer version. */
@@ -216,9 +229,13 @@ final class SimNode {
         if (dying != null && isRunning()) {
             if (part == SimProcess.Part.JOURNAL) {
                 dying.runNow(SimProcess.Part.LOOP); // so that arrived messages lead to writes
+                host.queueWrites();
             }
-            disk.failAfter(chance.between(minOperations, maxOperations));
+            disk.folders().failAfter(chance.between(minOperations, maxOperations));
             dying.runNow(part);
+            if (part == SimProcess.Part.JOURNAL) {
+                host.writeNow();
+            }
         }
         crash(true);
     }
@@ -240,6 +257,12 @@ final class SimNode {
     void fillDisk(long usableBytes) {
         world.trace().on(id, usableBytes, () -> "DISK has " + usableBytes + " bytes left");
         disk.fill(usableBytes);
+    }
+
+    /** Lets the next sync of the shared log of the host fail. */
+    void failNextSync() {
+        world.trace().on(id, 27, () -> "DISK fails the next sync");
+        disk.failNextSync();
     }
 
     void freeSpace() {
@@ -264,7 +287,6 @@ final class SimNode {
         crash(true);
         world.trace().on(id, 5, () -> "WIPED");
         disk = new NodeDisk(id, world.chance().fork("disk of the impostor " + id), world.plan());
-        host.wipe();
         stateMachine = new SimStateMachine(id, world);
         wiped = true;
         world.checks().wiped(id);
@@ -330,11 +352,7 @@ final class SimNode {
     private void stopped(NodeStatus status) {
         if (disk.hasCaused(status.failure())) {
             if (!isInTurn()) {
-                // A failed write stops a node. Its administrator frees space and starts it at once.
-                world.stats().deed(Deed.STOPPED_BY_FULL_DISK);
-                crash(false);
-                freeSpace();
-                restart();
+                restartAfterDiskFailure(status.failure());
             }
             return;
         }
@@ -354,6 +372,19 @@ final class SimNode {
         if (!wiped) {
             world.checks().report(new SafetyViolation("NoFailure", "node " + id + " has failed: " + status.failure()));
         }
+    }
+
+    /** A failed write or sync stops a node. Its administrator frees space and starts it at once. */
+    void restartAfterDiskFailure(@Nullable Throwable failure) {
+        if (NodeDisk.mentions(failure, SimFolders.FAILED_SYNC)) {
+            world.stats().host(HostEvent.STOPPED_BY_FAILED_SYNC, 1);
+        } else {
+            world.stats().deed(Deed.STOPPED_BY_FULL_DISK);
+            world.stats().host(HostEvent.STOPPED_BY_FULL_DISK, world.plan().has(Activity.HOSTS) ? 1 : 0);
+        }
+        crash(false);
+        freeSpace();
+        restart();
     }
 
     /** Returns whether the node rejects its durable state, and damage to its disk explains that. */

@@ -8,6 +8,7 @@ public final class SimStats {
     private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     private final Map<Deed, Long> deeds = new EnumMap<>(Deed.class);
     private final Map<Harm, Long> harms = new EnumMap<>(Harm.class);
+    private final Map<HostEvent, Long> hostEvents = new EnumMap<>(HostEvent.class);
     private final Coverage coverage = new Coverage();
     private long runs;
     private long virtualNanos;
@@ -36,6 +37,12 @@ public final class SimStats {
     void harm(Harm harm, long times) {
         if (times > 0) {
             harms.merge(harm, times, Long::sum);
+        }
+    }
+
+    void host(HostEvent event, long times) {
+        if (times > 0) {
+            hostEvents.merge(event, times, Long::sum);
         }
     }
 
@@ -74,6 +81,7 @@ public final class SimStats {
         other.faults.forEach((fault, count) -> faults.merge(fault, count, Long::sum));
         other.deeds.forEach((deed, count) -> deeds.merge(deed, count, Long::sum));
         other.harms.forEach(this::harm);
+        other.hostEvents.forEach(this::host);
         coverage.add(other.coverage);
         runs += other.runs;
         virtualNanos += other.virtualNanos;
@@ -101,6 +109,11 @@ public final class SimStats {
     /** Returns how often this damage or effect has occurred. */
     public long count(Harm harm) {
         return harms.getOrDefault(harm, 0L);
+    }
+
+    /** Returns how often this event has occurred on hosts. */
+    public long count(HostEvent event) {
+        return hostEvents.getOrDefault(event, 0L);
     }
 
     /** Returns the methods and options that the simulations have exercised. */
@@ -143,7 +156,7 @@ public final class SimStats {
         return String.format(
                 "%,d seeds, %.1f simulated hours, %,d events, %,d messages, %,d elections, %,d commits, "
                         + "%,d acknowledged writes, %,d linearizable reads, %,d restarts, %,d undecided histories, "
-                        + "at rest at most %.1f election timeouts after healing%nfaults: %s%nachieved: %s%s",
+                        + "at rest at most %.1f election timeouts after healing%nfaults: %s%nachieved: %s%s%s",
                 runs,
                 virtualNanos / 3.6e12,
                 events,
@@ -157,6 +170,7 @@ public final class SimStats {
                 slowestRest,
                 faults,
                 deeds,
-                harms.isEmpty() ? "" : String.format("%nharm to disks: %s", harms));
+                harms.isEmpty() ? "" : String.format("%nharm to disks: %s", harms),
+                hostEvents.isEmpty() ? "" : String.format("%nhosts: %s", hostEvents));
     }
 }

@@ -1,6 +1,9 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.api.GroupId;
+import io.jangada.core.model.Membership;
 import io.jangada.testkit.check.SafetyChecks;
+import io.jangada.testkit.check.SafetyViolation;
 
 /** The objects that all parts of a simulation share. */
 record SimWorld(
@@ -27,6 +30,25 @@ record SimWorld(
                 new SafetyChecks(roster.initial()),
                 new SimStats(),
                 chance,
+                new DamagedNodes(),
+                new CriticalMoments());
+    }
+
+    /** Returns the world of a further group on the hosts of this one. Its violations count for this world. */
+    SimWorld ofGroup(GroupId group, Membership initial) {
+        SimRandom own = chance.fork("group " + group);
+        FaultPlan ownPlan = plan.with(Operations.ofFurtherGroup(own.fork("operations")));
+        return new SimWorld(
+                ownPlan,
+                new Roster(ownPlan, own.fork("roster")),
+                scheduler,
+                trace.withPrefix("g" + group + " "),
+                new SafetyChecks(
+                        initial,
+                        found -> checks.report(
+                                new SafetyViolation(found.promise(), "in group " + group + ": " + found.getMessage()))),
+                new SimStats(),
+                own,
                 new DamagedNodes(),
                 new CriticalMoments());
     }

@@ -106,6 +106,7 @@ public final class Simulation {
         if (world.checks().violation() == null) {
             checkHistory();
         }
+        furtherGroups.countWork();
         world.stats().ended(scheduler.now(), scheduler.executed());
         world.stats().deed(Deed.MEMBERSHIP_COMMITTED, world.checks().memberships());
         world.stats()

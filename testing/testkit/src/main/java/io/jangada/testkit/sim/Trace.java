@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The events of a simulation: a hash that is the same for equal runs, and an optional text with one line per event and
@@ -21,28 +22,43 @@ public final class Trace {
     private final List<NodeId> columns;
     private final boolean keepText;
     private final Deque<String> lines = new ArrayDeque<>();
+    /** The trace that keeps the events: this one, or that of the whole simulation. */
+    private final Trace root;
+
+    private final String prefix;
     private long hash;
 
     Trace(Scheduler scheduler, List<NodeId> columns, boolean keepText) {
+        this(scheduler, columns, keepText, null, "");
+    }
+
+    private Trace(Scheduler scheduler, List<NodeId> columns, boolean keepText, @Nullable Trace root, String prefix) {
+        this.root = root == null ? this : root;
+        this.prefix = prefix;
         this.scheduler = scheduler;
         this.columns = List.copyOf(columns);
         this.keepText = keepText;
     }
 
+    /** Returns a trace that adds its events to this one, each with a prefix. */
+    Trace withPrefix(String text) {
+        return new Trace(scheduler, columns, keepText, root, text);
+    }
+
     /** Records an event at this node. {@code text} is called only if the trace is kept. */
     void on(NodeId node, long fingerprint, Supplier<String> text) {
-        note(Digest.mix(node.value(), fingerprint));
+        root.note(Digest.mix(node.value(), fingerprint));
         if (keepText) {
             int column = columns.indexOf(node);
-            add("|" + " ".repeat(COLUMN - 1), column, text.get());
+            root.add("|" + " ".repeat(COLUMN - 1), column, prefix + text.get());
         }
     }
 
     /** Records an event of the whole simulation. */
     void world(long fingerprint, Supplier<String> text) {
-        note(fingerprint);
+        root.note(fingerprint);
         if (keepText) {
-            keep(time() + " -- " + text.get());
+            root.keep(time() + " -- " + prefix + text.get());
         }
     }
 

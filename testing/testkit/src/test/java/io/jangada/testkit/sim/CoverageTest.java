@@ -11,6 +11,7 @@ import io.jangada.core.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,27 @@ class CoverageTest {
                         "the methods and options that the first %d seeds do not exercise; draw them in the simulator",
                         SEEDS)
                 .isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void theFirstSeedsOnHostsHaveEveryEventOfHostsAndEveryKindOfDamage() {
+        SimStats stats = new SimStats();
+        for (long seed = 1; seed <= SEEDS && !missingOnHosts(stats).isEmpty(); seed++) {
+            stats.add(Simulation.run(seed, FaultPlan.onHosts(seed), LocalNodeProcess::start)
+                    .stats());
+        }
+        assertThat(missingOnHosts(stats))
+                .as("the events that the first %d seeds on hosts lack", SEEDS)
+                .isEmpty();
+    }
+
+    private static List<Object> missingOnHosts(SimStats stats) {
+        List<Object> missing = new ArrayList<>();
+        Stream.of(HostEvent.values()).filter(event -> stats.count(event) == 0).forEach(missing::add);
+        Stream.of(Fault.values()).filter(fault -> stats.count(fault) == 0).forEach(missing::add);
+        Stream.of(Harm.values()).filter(harm -> stats.count(harm) == 0).forEach(missing::add);
+        return missing;
     }
 
     private static List<String> missing(Coverage coverage) {

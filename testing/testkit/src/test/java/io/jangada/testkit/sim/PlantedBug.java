@@ -126,6 +126,12 @@ enum PlantedBug {
     TRIAL_NOT_UNDONE("StateMachineSafety", "FreshReads", "ClientPromises"),
     /** A starting node ignores the commit index on its disk, and waits for a leader. */
     COMMIT_INDEX_NOT_RECOVERED("RestartReads"),
+    /** A shared log releases a segment in which a group still has entries. */
+    SEGMENT_OF_ANOTHER_GROUP_RECLAIMED("DurableStream", "Recovery", "NoFailure"),
+    /** A shared log omits a sync that several groups wait for. */
+    SHARED_SYNC_SKIPPED("DurableStream"),
+    /** The protocol takes a replica that has returned to its host for the deleted one. */
+    RETURNED_REPLICA_TAKEN_FOR_THE_FIRST("NoFailure", "OneVotePerTerm", "LeaderCompleteness", "Liveness"),
     /** Vote requests are lost, so no leader is elected. */
     NO_ELECTIONS("Liveness");
 
@@ -195,6 +201,11 @@ enum PlantedBug {
                 this == DAMAGE_CUT_SILENTLY || this == PROMISES_FORGOTTEN || this == HEARTBEAT_COMMITS_A_REPAIRED_LOG;
         if (this == OLD_IDENTITY_ACCEPTED) {
             return withOnly(Fault.WIPE, FaultPlan.of(seed));
+        }
+        if (this == SEGMENT_OF_ANOTHER_GROUP_RECLAIMED
+                || this == SHARED_SYNC_SKIPPED
+                || this == RETURNED_REPLICA_TAKEN_FOR_THE_FIRST) {
+            return FaultPlan.onHosts(seed);
         }
         return damage ? FaultPlan.decaying(seed) : FaultPlan.of(seed);
     }

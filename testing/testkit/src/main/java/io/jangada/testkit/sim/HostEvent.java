@@ -1,0 +1,47 @@
+package io.jangada.testkit.sim;
+
+/** The events of hosts that a simulation counts, to prove that they were tested. */
+public enum HostEvent {
+    /** One sync of a shared log has made the writes of several groups durable. */
+    SYNC_SHARED,
+    /** A shared log has released an old segment. */
+    SEGMENT_RECLAIMED,
+    /** A shared log has copied entries from an old segment to its end. */
+    RECORD_MOVED,
+    /** A host has started with so many groups that most tables of its log list only a part of them. */
+    CROWDED_LOG,
+    /** The power has failed between a write of a shared log and its sync. */
+    WRITE_INTERRUPTED,
+    /** A sync of a shared log has taken very long. */
+    SYNC_STALLED,
+    /** A host has restarted because a sync of its log had failed. */
+    STOPPED_BY_FAILED_SYNC,
+    /** A host has restarted because a write to its full disk had failed. */
+    STOPPED_BY_FULL_DISK,
+    /** Sectors of a shared log were damaged. */
+    LOG_DAMAGED,
+    /** A further group has found that entries are missing at the end of its log. */
+    LOST_END_FOUND,
+    /** A further group has found a gap in its log. */
+    GAP_FOUND,
+    /** A replica of a further group has repaired all missing data. */
+    REPLICA_REPAIRED,
+    /** A further group has acknowledged a command. */
+    COMMAND_ACKNOWLEDGED,
+    /** A further group has answered a linearizable read. */
+    READ_ANSWERED,
+    /** A replica of a further group has received a snapshot. */
+    SNAPSHOT_INSTALLED,
+    /** A voter was replaced by a replica on another host. */
+    REPLICA_MOVED,
+    /** The replica of a voter was deleted before its member was removed. */
+    VOTER_DELETED,
+    /** A replica has become a voter on a host that had deleted an earlier one. */
+    REPLICA_RETURNED,
+    /** A draining host has transferred a leadership. */
+    LEADER_DRAINED,
+    /** A host has transferred a leadership to spread the leaders. */
+    LEADER_SPREAD,
+    /** A host has rejected a request or dropped a message because of its memory limit. */
+    MEMORY_EXHAUSTED
+}
