@@ -289,8 +289,8 @@ public final class Worlds {
                 new World("restore-decide", "3")
                         .after("elect 1", "restore 1 reserve", "restore 1 piece", "settle")
                         .allow(1, "restore 1 decide")
-                        .allow(1, "propose 2 a")
-                        .allow(more, "restore 1 release"),
+                        .allow(1, "propose 2 a", "restore 1 release")
+                        .allow(more, RESTART),
                 new World("restore-takeover", "3")
                         .after("elect 1", "restore 1 reserve", "restore 1 piece", "work 1", "clock 3 2s")
                         .terms(2)
