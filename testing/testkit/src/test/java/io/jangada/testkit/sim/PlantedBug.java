@@ -38,7 +38,13 @@ enum PlantedBug {
     LEARNER_COUNTED_AS_VOTER("CommittedIsDurable", "NoFailure"),
     /** A node that has lost its data is accepted under its old ID. */
     OLD_IDENTITY_ACCEPTED(
-            "OneVotePerTerm", "CommittedIsDurable", "LeaderCompleteness", "ElectionSafety", "LogMatching", "NoFailure"),
+            "OneVotePerTerm",
+            "CommittedIsDurable",
+            "LeaderCompleteness",
+            "ElectionSafety",
+            "LogMatching",
+            "NoFailure",
+            "ClientPromises"),
     /** A state machine loses a register when it restores a snapshot. */
     RESTORE_LOSES_A_KEY("Linearizability"),
     /** A store returns a snapshot with changed content. */
@@ -157,6 +163,8 @@ enum PlantedBug {
             case HOST_THAT_KEEPS_CONTACT -> plan.has(Activity.HOSTS) && plan.has(Activity.BARE_MAJORITY);
             case WAITING_NODE_NOT_REPORTED ->
                 plan.has(Activity.HOSTS) && plan.operations().spares() > 0;
+            // The wrapper of this bug hides the versions of peers.
+            case REFUSAL_COUNTED_AS_VOTE -> !plan.has(Activity.MIXED_VERSIONS);
             case COMMAND_TAKEN_AGAIN -> plan.has(Fault.DUPLICATE);
             case TORN_WRITE_COUNTED_AS_ACKNOWLEDGED -> plan.has(Fault.CRASH_ALL_IN_WRITE);
             case NEVER_LEADS_NEVER_STANDS -> plan.has(Activity.NEVER_LEADS) && plan.has(Activity.BARE_MAJORITY);
