@@ -6,6 +6,8 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Changes or drops received messages. */
@@ -31,6 +33,11 @@ record AlteringTransport(Transport real, Change change) implements Transport {
             @Override
             public void peerConnected(NodeId peer, long incarnation) {
                 receiver.peerConnected(peer, incarnation);
+            }
+
+            @Override
+            public void peerConnected(NodeId peer, long incarnation, Set<PeerFeature> features) {
+                receiver.peerConnected(peer, incarnation, features);
             }
         });
     }
