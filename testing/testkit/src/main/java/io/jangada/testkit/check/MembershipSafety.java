@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Each committed membership may follow the previous one.
+ *   <li>A new voter was a learner before, so that it could catch up. At most one voter is a witness.
  *   <li>A leader has at most one uncommitted membership.
  *   <li>A node uses the membership that is committed at that index.
  *   <li>A new leader is a voter, unless the voters may need its log, and has the votes of a majority of its membership.
@@ -73,6 +74,12 @@ public final class MembershipSafety {
 
     private static boolean follows(Membership before, Membership next) {
         if (before.identity() != 0 && before.identity() != next.identity()) {
+            return false;
+        }
+        long witnesses = next.voters().stream()
+                .filter(voter -> next.infoOf(voter).isWitness())
+                .count();
+        if (witnesses > 1 || !before.members().containsAll(next.voters())) {
             return false;
         }
         if (before.isJoint()) {

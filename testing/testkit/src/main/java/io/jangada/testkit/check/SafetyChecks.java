@@ -18,6 +18,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.WriteBatch;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -230,6 +231,7 @@ public final class SafetyChecks {
                 ledger.committed(status.commitIndex(), status.term(), allDisks(), inForce);
                 for (long index = known + 1; index <= ledger.last(); index++) {
                     memberships.committed(index, ledger.line(index).slot().term());
+                    requireOwnMajority(index);
                 }
             }
             // A node that has lost the start of its log may use any known membership to find nodes that can help.
@@ -243,6 +245,28 @@ public final class SafetyChecks {
                 }
             }
         });
+    }
+
+    /**
+     * The next membership follows only after a joint one is committed. So a joint membership needs its own majorities,
+     * even if its leader already shows the next one.
+     */
+    private void requireOwnMajority(long index) {
+        MembershipAt latest = memberships.latest();
+        if (latest.index() != index || !latest.membership().isJoint()) {
+            return;
+        }
+        Set<NodeId> copies = new HashSet<>();
+        for (LogMirror disk : allDisks()) {
+            if (disk.hasDurable(index, ledger.line(index).slot())) {
+                copies.add(disk.node());
+            }
+        }
+        if (!Majority.of(latest.membership(), copies)) {
+            throw new SafetyViolation(
+                    "CommittedIsDurable",
+                    "the joint membership " + latest + " is committed, but only " + copies + " have it");
+        }
     }
 
     /** Checks a node that reports its removal from the group. */

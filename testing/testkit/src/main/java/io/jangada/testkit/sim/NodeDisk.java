@@ -126,9 +126,9 @@ final class NodeDisk {
         return folders.free();
     }
 
-    /** Lets the next sync of the shared log fail. */
+    /** Lets the next sync of the log fail. */
     void failNextSync() {
-        folders.failNextSync(chance.pick(List.of(FailedForce.values())));
+        folders.failNextSync(logFolder, chance.pick(List.of(FailedForce.values())));
         unreliable = true;
     }
 

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The folders on the disk of one machine, which lose power and run out of space together. A single node has one folder.
@@ -31,7 +32,7 @@ final class SimFolders {
     private long operations;
     private long lastWithPower = Long.MAX_VALUE;
     private long usableBytes = NOT_FILLED;
-    private boolean failsNextSync;
+    private @Nullable GroupId failsNextSync;
 
     /** @param hasCapacity whether the disk can be filled. A node measures unlimited space only once */
     SimFolders(NodeId node, boolean hasCapacity) {
@@ -68,8 +69,8 @@ final class SimFolders {
             Faults.powerFailureAfter(lastWithPower).before(operation, operations, file);
         } else if (usableBytes == 0 && operation == DiskOperation.WRITE) {
             throw new IOException("cannot write " + file + ": " + NO_SPACE + " on device");
-        } else if (failsNextSync && operation == DiskOperation.FORCE && folder.equals(SHARED_LOG)) {
-            failsNextSync = false;
+        } else if (operation == DiskOperation.FORCE && folder.equals(failsNextSync)) {
+            failsNextSync = null;
             throw new IOException(FAILED_SYNC + " of " + file);
         }
     }
@@ -79,16 +80,16 @@ final class SimFolders {
         lastWithPower = Math.min(lastWithPower, operations + further);
     }
 
-    /** Lets the next sync of the shared log fail, with this effect. */
-    void failNextSync(FailedForce effect) {
-        open(SHARED_LOG).setFailedForce(effect);
-        failsNextSync = true;
+    /** Lets the next sync in this folder fail, with this effect. */
+    void failNextSync(GroupId folder, FailedForce effect) {
+        open(folder).setFailedForce(effect);
+        failsNextSync = folder;
     }
 
     /** Ends the faults of {@link #failAfter} and {@link #failNextSync}. */
     void endFailures() {
         lastWithPower = Long.MAX_VALUE;
-        failsNextSync = false;
+        failsNextSync = null;
     }
 
     /** Leaves each folder this number of bytes. With 0, all writes fail, as on a file system that copies on write. */

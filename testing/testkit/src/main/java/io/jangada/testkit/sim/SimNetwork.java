@@ -188,6 +188,8 @@ final class SimNetwork {
             }
             Objects.requireNonNull(attachments.get(node)).greeted.add(peer);
             groups.connected(peer, receiver -> common.greet(receiver, peer, other.incarnation));
+        } else if (groups != null && other != null && !other.accepts(Objects.requireNonNull(attachments.get(node)))) {
+            groups.connected(peer, receiver -> receiver.peerDisowned(peer));
         }
     }
 

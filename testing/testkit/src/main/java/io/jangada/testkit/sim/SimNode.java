@@ -259,7 +259,7 @@ final class SimNode {
         disk.fill(usableBytes);
     }
 
-    /** Lets the next sync of the shared log of the host fail. */
+    /** Lets the next sync of the log fail. On a host, that is the shared log. */
     void failNextSync() {
         world.trace().on(id, 27, () -> "DISK fails the next sync");
         disk.failNextSync();
