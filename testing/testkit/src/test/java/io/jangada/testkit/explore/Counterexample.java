@@ -18,7 +18,9 @@ record Counterexample(World world, Finding finding, List<String> commands, int s
         run.run(commands);
         Finding again = run.finding();
         if (again != null) {
-            return again.property().equals(finding.property());
+            // The check of progress runs without the checkers, so it can miss a violation that causes the standstill.
+            return again.property().equals(finding.property())
+                    || finding.property().equals(Finding.PROGRESS);
         }
         return finding.property().equals(Finding.PROGRESS) && !run.hasApplied(ProgressCheck.COMMAND);
     }

@@ -60,6 +60,7 @@ public final class Worlds {
         worlds.addAll(witness(more));
         worlds.addAll(repair(more));
         worlds.addAll(restore(more));
+        worlds.addAll(HistoryWorlds.all(more));
         worlds.removeIf(world -> !prefix.equals("all") && !world.name().startsWith(prefix));
         if (worlds.isEmpty()) {
             throw new IllegalArgumentException("there is no world '" + prefix + "'; use all or one of " + subjects());

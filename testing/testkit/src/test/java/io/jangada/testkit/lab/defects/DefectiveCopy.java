@@ -44,6 +44,20 @@ public final class DefectiveCopy extends ClassLoader {
         return of(name, Edit.load(resource));
     }
 
+    /** Creates a copy with the changes in this text, whose format {@link Edit#parse} defines. */
+    public static DefectiveCopy withEdits(String name, String edits) {
+        return of(name, Edit.parse(name, edits));
+    }
+
+    /** Throws an exception unless each change in this text matches the source code. Compiles nothing. */
+    public static void requireMatch(String name, String edits) throws IOException {
+        try {
+            edited(Edit.parse(name, edits));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("cannot plant " + name + ": " + e.getMessage(), e);
+        }
+    }
+
     /** Creates a copy with these changes, compiled in a folder with this name. */
     static DefectiveCopy of(String name, List<Edit> edits) {
         Path sources = TARGET.resolve(name).resolve("sources");
@@ -150,7 +164,7 @@ public final class DefectiveCopy extends ClassLoader {
             called.setAccessible(true);
             return String.valueOf(called.invoke(null, argument));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot call " + method + " in the copy", e);
+            throw new IllegalStateException("cannot call " + method + " in the copy: " + e.getCause(), e);
         }
     }
 

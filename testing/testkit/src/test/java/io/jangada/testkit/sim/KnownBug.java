@@ -1,0 +1,115 @@
+package io.jangada.testkit.sim;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A trap of other Raft implementations, or a fault that this project has fixed. The files in {@code known-bugs} list
+ * them, in the format that {@code docs/internals/planted-bugs.md} describes.
+ *
+ * @param notes the lines of the form {@code key: value}
+ * @param edits the changes of the source code that plant the bug; empty if there are none
+ */
+record KnownBug(String name, String description, Map<String, String> notes, String edits) {
+    private static final Path RESOURCES = Path.of("src/test/resources");
+    private static final Set<String> KEYS =
+            Set.of("explorer", "needs", "disks", "lasting", "planted", "absent", "outside", "gap");
+
+    KnownBug {
+        notes = Map.copyOf(notes);
+    }
+
+    static List<KnownBug> all() {
+        List<KnownBug> bugs = new ArrayList<>();
+        for (String file : List.of("traps", "fixed")) {
+            String[] sections = ("\n" + read("known-bugs/" + file + ".edits")).split("\n== ", -1);
+            Stream.of(sections).skip(1).map(KnownBug::parse).forEach(bugs::add);
+        }
+        return bugs;
+    }
+
+    static KnownBug named(String name) {
+        return all().stream().filter(bug -> bug.name.equals(name)).findFirst().orElseThrow();
+    }
+
+    private static KnownBug parse(String section) {
+        int editsAt = section.contains("\n@@ ") ? section.indexOf("\n@@ ") : section.length();
+        List<String> lines =
+                section.substring(0, editsAt).replace("\n  ", " ").lines().toList();
+        List<String> description = new ArrayList<>();
+        Map<String, String> notes = new HashMap<>();
+        for (String line : lines.subList(1, lines.size())) {
+            String[] note = line.split(": ", 2);
+            if (note.length == 1 || !note[0].matches("[a-z]+")) {
+                description.add(line);
+            } else if (KEYS.contains(note[0])) {
+                notes.put(note[0], note[1]);
+            } else {
+                throw new IllegalArgumentException(lines.get(0) + " has the key '" + note[0] + "'; use one of " + KEYS);
+            }
+        }
+        String shared = "sim-bugs/" + notes.get("planted") + ".edits";
+        String edits = Files.exists(RESOURCES.resolve(shared)) ? read(shared) : section.substring(editsAt);
+        return new KnownBug(lines.get(0), String.join(" ", description).strip(), notes, edits.stripTrailing());
+    }
+
+    private static String read(String resource) {
+        try {
+            return Files.readString(RESOURCES.resolve(resource));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Nullable
+    String note(String key) {
+        return notes.get(key);
+    }
+
+    /** Returns why this bug is not planted, or null if it is. */
+    @Nullable
+    String whyNotPlanted() {
+        return notes.getOrDefault("absent", notes.get("outside"));
+    }
+
+    /** Returns the bug of the simulator's own tests that is the same as this one, or null. */
+    @Nullable
+    PlantedBug planted() {
+        String planted = note("planted");
+        return planted == null ? null : PlantedBug.valueOf(planted);
+    }
+
+    /** Returns the plan of this seed, or null if it lacks a fault or an activity that this bug needs. */
+    @Nullable
+    FaultPlan planFor(long seed) {
+        PlantedBug planted = planted();
+        if (planted != null) {
+            return planted.canShow(planted.plan(seed)) ? planted.plan(seed) : null;
+        }
+        FaultPlan plan = notes.containsKey("disks") ? FaultPlan.decaying(seed) : FaultPlan.of(seed);
+        for (String need : notes.getOrDefault("needs", "").split(" ", -1)) {
+            if (!need.isEmpty() && has(plan, need.replace("!", "")) == need.startsWith("!")) {
+                return null;
+            }
+        }
+        return plan;
+    }
+
+    private static boolean has(FaultPlan plan, String need) {
+        for (Fault fault : Fault.values()) {
+            if (fault.name().equals(need)) {
+                return plan.has(fault);
+            }
+        }
+        return need.equals("three") ? plan.nodes() >= 3 : plan.has(Activity.valueOf(need));
+    }
+}

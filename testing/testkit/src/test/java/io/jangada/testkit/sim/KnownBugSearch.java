@@ -1,0 +1,86 @@
+package io.jangada.testkit.sim;
+
+import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.explore.Worlds;
+import io.jangada.testkit.lab.defects.DefectiveCopy;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Searches for a {@link KnownBug} with the explorer and the simulator. Each search ends at its first violation. */
+final class KnownBugSearch {
+    /** The beginning of the result of a search without a violation. */
+    static final String NOT_FOUND = "not ";
+
+    /** The result of a search that cannot run the changed code, or has no world with the fault that the bug needs. */
+    static final String NOT_RUN = "–";
+
+    private final KnownBug bug;
+    private final @Nullable DefectiveCopy copy;
+
+    KnownBugSearch(KnownBug bug) {
+        this.bug = bug;
+        this.copy = bug.edits().isEmpty() ? null : DefectiveCopy.withEdits(bug.name(), bug.edits());
+    }
+
+    /** Returns the result of the explorer as a cell of the table. */
+    String explore() {
+        String worlds = bug.note("explorer");
+        if (worlds == null || copy == null) {
+            return NOT_RUN;
+        }
+        String result = copy.call(Worlds.class, "search", worlds.contains(" ") ? worlds : worlds + " small");
+        String[] fields = result.lines().findFirst().orElseThrow().split("\t", -1);
+        long states = Long.parseLong(fields[2]);
+        return fields[0].isEmpty()
+                ? String.format(Locale.ROOT, NOT_FOUND + "in %,d states", states)
+                : String.format(Locale.ROOT, "%,d states of %s: %s", states, fields[1], fields[0]);
+    }
+
+    /** Returns the result of at most this many runs of the simulator as a cell of the table. */
+    String simulate(int limit) {
+        long seed = 0;
+        for (int runs = 1; runs <= limit; runs++) {
+            do {
+                seed++;
+            } while (bug.planFor(seed) == null);
+            String violation = withBug(seed);
+            if (!violation.isEmpty()) {
+                System.out.println(bug.name() + ", seed " + seed + ": "
+                        + violation.lines().findFirst().orElse(""));
+                String without = run(bug, seed, LocalNodeProcess::start);
+                if (!without.isEmpty()) {
+                    throw new AssertionError("seed " + seed + " also fails without " + bug.name() + ": " + without);
+                }
+                String lasting = bug.note("lasting");
+                String where = lasting != null ? " of " + lasting : bug.note("disks") != null ? " with damage" : "";
+                return "run " + runs + ", seed " + seed + where + ": "
+                        + violation.split(":", 2)[0];
+            }
+        }
+        return NOT_FOUND + "in " + limit + " runs";
+    }
+
+    private String withBug(long seed) {
+        return copy != null
+                ? copy.call(KnownBugSearch.class, "runInCopy", bug.name() + " " + seed)
+                : run(bug, seed, new PlantedBugFactory(Objects.requireNonNull(bug.planted())));
+    }
+
+    /** Runs in a copy of all classes that contains the bug. */
+    static String runInCopy(String bugAndSeed) {
+        String[] words = bugAndSeed.split(" ", 2);
+        return run(KnownBug.named(words[0]), Long.parseLong(words[1]), LocalNodeProcess::start);
+    }
+
+    /** Returns the violation of this seed, beginning with the name of its checker; empty if there is none. */
+    private static String run(KnownBug bug, long seed, SimProcess.Factory factory) {
+        String lasting = bug.note("lasting");
+        SafetyViolation violation = lasting != null
+                ? AvailabilityRun.of(seed, AvailabilityRun.Failure.valueOf(lasting), false)
+                        .violation()
+                : Simulation.run(seed, Objects.requireNonNull(bug.planFor(seed)), factory)
+                        .violation();
+        return violation == null ? "" : violation.promise() + ": " + violation.getMessage();
+    }
+}
