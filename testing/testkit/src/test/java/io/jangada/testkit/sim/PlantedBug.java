@@ -163,8 +163,6 @@ enum PlantedBug {
             case HOST_THAT_KEEPS_CONTACT -> plan.has(Activity.HOSTS) && plan.has(Activity.BARE_MAJORITY);
             case WAITING_NODE_NOT_REPORTED ->
                 plan.has(Activity.HOSTS) && plan.operations().spares() > 0;
-            // The wrapper of this bug hides the versions of peers.
-            case REFUSAL_COUNTED_AS_VOTE -> !plan.has(Activity.MIXED_VERSIONS);
             case COMMAND_TAKEN_AGAIN -> plan.has(Fault.DUPLICATE);
             case TORN_WRITE_COUNTED_AS_ACKNOWLEDGED -> plan.has(Fault.CRASH_ALL_IN_WRITE);
             case NEVER_LEADS_NEVER_STANDS -> plan.has(Activity.NEVER_LEADS) && plan.has(Activity.BARE_MAJORITY);
