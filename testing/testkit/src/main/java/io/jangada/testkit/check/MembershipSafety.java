@@ -1,6 +1,7 @@
 package io.jangada.testkit.check;
 
 import io.jangada.core.RaftStatus;
+import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -13,6 +14,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,10 +41,21 @@ public final class MembershipSafety {
 
     private record Position(long index, long term) {}
 
+    /** A request to a node for its pre-vote, with the end of the candidate's log. */
+    private record PreVote(NodeId voter, long index, long term) {
+        boolean divergesFrom(LogMirror log) {
+            if (index < log.base()) {
+                return term > log.writtenTerm(log.base());
+            }
+            return index > log.lastWritten() || term != log.writtenTerm(index);
+        }
+    }
+
     private final Map<Position, Membership> contents = new HashMap<>();
     private final TreeMap<Long, Membership> committed = new TreeMap<>();
     private final Map<NodeId, RaftStatus> shown = new HashMap<>();
     private final List<VoteRequest> asked = new ArrayList<>();
+    private final Set<PreVote> preVotes = new HashSet<>();
     private long jointEntries;
 
     /** Creates a checker for a group whose first nodes start with this membership at index 0. */
@@ -118,6 +131,13 @@ public final class MembershipSafety {
         asked.add(request);
     }
 
+    /** Records a request for a pre-vote. It can arrive at any later time. */
+    void asksForPreVote(PreVoteRequest request) {
+        if (request.lastLogIndex() > 0) {
+            preVotes.add(new PreVote(request.to(), request.lastLogIndex(), request.lastLogTerm()));
+        }
+    }
+
     /**
      * Records a status report.
      *
@@ -179,8 +199,23 @@ public final class MembershipSafety {
 
     /** Checks a new leader. {@code votes} are the other nodes that have voted for it. */
     public void elected(RaftStatus leader, Set<NodeId> votes) {
+        elected(leader, votes, false);
+    }
+
+    /**
+     * Checks a new leader with this log. It need not be a voter if a candidate with another history has asked for its
+     * vote, because that candidate cannot win while this node has a later log.
+     */
+    void elected(RaftStatus leader, Set<NodeId> votes, LogMirror log) {
+        elected(
+                leader,
+                votes,
+                preVotes.stream().anyMatch(each -> each.voter().equals(leader.self()) && each.divergesFrom(log)));
+    }
+
+    private void elected(RaftStatus leader, Set<NodeId> votes, boolean blocksCandidate) {
         Membership membership = leader.currentMembership();
-        if (!membership.isVoter(leader.self()) && !isStillNeeded(leader) && !isVoterElsewhere(leader)) {
+        if (!membership.isVoter(leader.self()) && !isStillNeeded(leader) && !blocksCandidate) {
             throw new SafetyViolation(
                     PROMISE,
                     "node " + leader.self() + " leads term " + leader.term() + " but is not a voter of " + membership);
@@ -203,18 +238,6 @@ public final class MembershipSafety {
         long index = leader.membership().index();
         return index > leader.commitIndex()
                 && committedAt(index - 1).membership().isVoter(leader.self());
-    }
-
-    /**
-     * Returns whether an uncommitted entry of another log makes this node a voter. The candidates with that entry need
-     * its vote, so they cannot win while it has a later log.
-     */
-    private boolean isVoterElsewhere(RaftStatus leader) {
-        return contents.entrySet().stream()
-                .anyMatch(written -> written.getKey().term() < leader.term()
-                        && written.getValue().isVoter(leader.self())
-                        && !written.getValue()
-                                .equals(committed.get(written.getKey().index())));
     }
 
     /**

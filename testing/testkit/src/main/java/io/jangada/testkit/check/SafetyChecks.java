@@ -5,6 +5,7 @@ import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
@@ -201,6 +202,8 @@ public final class SafetyChecks {
             if (message instanceof VoteRequest request) {
                 oneVotePerTerm.votes(request.from(), request.term(), request.from());
                 memberships.asks(request);
+            } else if (message instanceof PreVoteRequest request) {
+                memberships.asksForPreVote(request);
             } else if (message instanceof VoteResponse response && response.granted()) {
                 oneVotePerTerm.votes(response.from(), response.term(), response.to());
             } else if (message instanceof AppendRequest
@@ -241,7 +244,8 @@ public final class SafetyChecks {
             if (status.leads()) {
                 leads(status.self(), status.term());
                 if (before == null || !before.leads() || before.term() != status.term()) {
-                    memberships.elected(status, oneVotePerTerm.votersOf(status.self(), status.term()));
+                    memberships.elected(
+                            status, oneVotePerTerm.votersOf(status.self(), status.term()), disk(status.self()));
                 }
             }
         });
