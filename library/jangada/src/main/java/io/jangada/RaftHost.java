@@ -272,9 +272,10 @@ public final class RaftHost implements AutoCloseable {
         all.add(opened);
         List<RunningNode<?>> running = endChanges();
         parts.transport().drainBeforeClose();
+        CloseLimit limit = new CloseLimit();
         for (RunningNode<?> node : running) {
             node.prepareClose();
-            all.add(node::close);
+            all.add(() -> limit.close(node));
         }
         try {
             all.close();

@@ -89,6 +89,21 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     @Override
     public void close() {
         node.closeAfterTransfer();
+        closeParts();
+    }
+
+    /** Closes this node as {@link #close} does, within this limit. */
+    void close(Duration limit) {
+        node.closeAfterTransfer(limit);
+        closeParts();
+    }
+
+    /** Returns whether a thread of this closed node still waits for a disk. */
+    boolean waitsForDisk() {
+        return node.usesPorts();
+    }
+
+    private void closeParts() {
         Resources all = new Resources();
         all.add(afterClose::run);
         // If a thread still waits for a hanging disk, the folder stays locked, so that no other node writes to it.

@@ -421,7 +421,12 @@ public final class LocalNode<R> implements CommandIntake<R> {
      * as {@link #close} does, within the rest of its ten seconds. A node without threads closes at once.
      */
     public void closeAfterTransfer() {
-        lifecycle.close(CLOSE_LIMIT, exit::await);
+        closeAfterTransfer(CLOSE_LIMIT);
+    }
+
+    /** Closes this node as {@link #closeAfterTransfer()} does, with this limit in place of ten seconds. */
+    public void closeAfterTransfer(Duration limit) {
+        lifecycle.close(limit, exit::await);
     }
 
     /**
