@@ -106,6 +106,26 @@ class HostLogTest {
     }
 
     @Test
+    void anIdleHostFreesTheSpaceOfARemovedGroup() throws IOException, InterruptedException {
+        try (RaftHost host = startHost(1)) {
+            RaftNode<String> kept = start(host, FIRST, new Lines(), 0);
+            RaftNode<String> removed = start(host, SECOND, new Lines(), 0);
+            for (int round = 0; round < 20; round++) {
+                propose(kept, "k".repeat(30_000));
+                propose(removed, "r".repeat(300_000));
+            }
+            kept.close();
+            removed.close();
+            host.remove(SECOND);
+            while (Files.exists(folder.resolve("host1/log/0000000000000003.log"))) {
+                Thread.sleep(10);
+            }
+            Lines lines = new Lines();
+            assertThat(start(host, FIRST, lines, 0).read(lines::all).join()).hasSize(20);
+        }
+    }
+
+    @Test
     void aGroupKeepsOnlyItsSnapshotsAndMembersInItsFolder() throws IOException {
         try (RaftHost host = startHost(1)) {
             RaftNode<String> node = start(host, FIRST, new Lines(), 0);

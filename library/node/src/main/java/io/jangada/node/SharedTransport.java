@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Shares a transport and its heartbeats between the groups of a process. While a node with the transport
@@ -92,6 +93,17 @@ public final class SharedTransport implements AutoCloseable {
     /** Limits the memory for the requests, messages and entries of all groups. There is no limit by default. */
     public void limitMemory(long bytes) {
         groups.memory().limitTo(bytes);
+    }
+
+    /**
+     * Makes the journal of the host free the space of the shared log after each of its steps.
+     *
+     * @param work gets the time, and returns a deadline as {@link Worker#runOnce} does
+     * @return a callback that requests a step
+     */
+    public Runnable reclaimWith(LongUnaryOperator work) {
+        groups.journal().reclaimWith(work);
+        return groups.journal()::requestStep;
     }
 
     /** Returns the memory that the groups hold. */

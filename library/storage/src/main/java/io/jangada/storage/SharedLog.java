@@ -69,6 +69,7 @@ public final class SharedLog implements Closeable {
     /** The groups that have an open view, or are being opened or removed. */
     private final Set<GroupId> inUse = ConcurrentHashMap.newKeySet();
 
+    private volatile Runnable afterRemoval = () -> {};
     private volatile boolean closed;
 
     private SharedLog(LogFiles files, LogOptions options, Closeable folderLock) throws IOException {
@@ -125,6 +126,34 @@ public final class SharedLog implements Closeable {
                 writer.diskBytes(),
                 writer.movedRecords(),
                 writer.removedSegments());
+    }
+
+    /**
+     * Frees disk space in one bounded step, if the groups have not synced for a moment. Also schedules the retries for
+     * old records that cannot be read; such a record keeps its segment unless this method is called. If the disk fails,
+     * the next call of each group reports it.
+     *
+     * <p>Call this method after syncs, after {@linkplain #onRemoval removals}, and at the returned time.
+     *
+     * @return the time of the next call, on the same clock; {@link Long#MAX_VALUE} if there is nothing to free
+     */
+    public long reclaim(long nowNanos) {
+        if (closed || failure.isSet()) {
+            return Long.MAX_VALUE;
+        }
+        try {
+            return call(locked -> locked.reclaim(nowNanos));
+        } catch (IOException | RuntimeException e) {
+            if (!closed) {
+                LOG.warn("cannot free space in the log in {}. Check the disk, then restart the host", location(), e);
+            }
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /** Sets the callback that runs after each removal of a group, on the removing thread. */
+    public void onRemoval(Runnable callback) {
+        afterRemoval = requireNonNull(callback, "callback");
     }
 
     /** Opens a group as {@link #open(GroupId, Disk, long)} does, with the reserve of this log. */
@@ -219,6 +248,7 @@ public final class SharedLog implements Closeable {
     void remove(ReplicaLog replica) throws IOException {
         change(locked -> locked.remove(replica));
         replicas.remove(replica.group(), replica);
+        afterRemoval.run();
     }
 
     private void claim(GroupId group) {

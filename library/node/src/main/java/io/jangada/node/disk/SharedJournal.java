@@ -9,6 +9,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,18 @@ public final class SharedJournal implements Worker {
     private final Queue<Alarm> alarms = new PriorityQueue<>((one, other) -> Long.signum(one.atNanos - other.atNanos));
     private final List<Member> step = new ArrayList<>();
     private volatile Runnable signal = () -> {};
+    private volatile LongUnaryOperator reclaim = nowNanos -> Long.MAX_VALUE;
+
+    /** Sets the work that ends each step. It gets the time, and returns a deadline as {@link #runOnce} does. */
+    public void reclaimWith(LongUnaryOperator work) {
+        reclaim = work;
+        requestStep();
+    }
+
+    /** Makes the worker run a step. Thread-safe. */
+    public void requestStep() {
+        signal.run();
+    }
 
     WorkerRunner runnerFor(Journal journal) {
         return new Member(journal);
@@ -52,7 +65,8 @@ public final class SharedJournal implements Worker {
             member.leave();
         }
         step.clear();
-        return alarms.isEmpty() ? Long.MAX_VALUE : alarms.element().atNanos();
+        long alarmNanos = alarms.isEmpty() ? Long.MAX_VALUE : alarms.element().atNanos();
+        return Math.min(alarmNanos, reclaim.applyAsLong(nowNanos));
     }
 
     /** Keeps an earlier alarm: an unnecessary step costs less than a new alarm after each step. */

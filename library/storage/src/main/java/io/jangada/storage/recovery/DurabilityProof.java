@@ -58,7 +58,9 @@ final class DurabilityProof {
             return;
         }
         durable = header.durable();
-        boolean showsPrevious = header.count() > 0 && header.after().runStart() < header.firstIndex();
+        // Copies can be from any part of the log, so they do not show its previous end.
+        boolean appends = header.count() > 0 && !header.has(RecordHeader.MOVED);
+        boolean showsPrevious = appends && header.after().runStart() < header.firstIndex();
         proven = showsPrevious ? new LogPosition(header.firstIndex() - 1, header.term()) : last;
         previous = last;
     }

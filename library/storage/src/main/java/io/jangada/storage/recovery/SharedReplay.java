@@ -220,12 +220,19 @@ final class SharedReplay implements RecordReplay {
     }
 
     private RecoveredGroup recovered(TableRow row, Replay replay, LogState state) {
-        // A skipped sequence number makes the next recovery take this result from the row.
+        TableRow result = resultOf(row, replay, state, replay.nextSequence() - 1);
         boolean damaged = !replay.isUndamaged() || !state.promised().isNothing();
-        changedByRecovery |= damaged;
-        long sequence = replay.nextSequence() - (damaged ? 0 : 1);
+        if (damaged && !result.equals(row)) {
+            // A skipped sequence number makes the next recovery take this result from the row.
+            result = resultOf(row, replay, state, replay.nextSequence());
+            changedByRecovery = true;
+        }
+        return new RecoveredGroup(result, replay.index(), replay.memberships());
+    }
+
+    private static TableRow resultOf(TableRow row, Replay replay, LogState state, long sequence) {
         long committed = replay.checkpoint().commitIndex();
-        TableRow result = new TableRow(
+        return new TableRow(
                 new GroupPrefix(row.last().replica(), sequence, sequence),
                 row.group(),
                 row.folderId(),
@@ -233,6 +240,5 @@ final class SharedReplay implements RecordReplay {
                 state.promised(),
                 new LogPosition(committed, committed == 0 ? 0 : replay.index().termOf(committed)),
                 state.salvage().isEmpty() ? 0 : RecordHeader.SALVAGE);
-        return new RecoveredGroup(result, replay.index(), replay.memberships());
     }
 }

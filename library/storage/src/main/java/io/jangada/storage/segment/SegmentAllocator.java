@@ -72,6 +72,11 @@ public final class SegmentAllocator implements Closeable {
         start(segmentBytes);
     }
 
+    /** Returns whether a file or the disk space for the next segment exists. */
+    public boolean canCreate() {
+        return prepared != null || !spares.isEmpty() || disk.usableBytes() > segmentBytes;
+    }
+
     private void start(int bytes) throws IOException {
         if (prepared == null) {
             prepared = CompletableFuture.supplyAsync(() -> fill(bytes), executor);

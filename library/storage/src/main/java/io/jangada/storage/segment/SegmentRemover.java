@@ -64,6 +64,11 @@ public final class SegmentRemover implements Closeable {
         return firstNeeded;
     }
 
+    /** Returns whether unnecessary segments wait for {@link #proceed}. */
+    public boolean hasWaiting() {
+        return !numbers.isEmpty() && numbers.first() < firstNeeded;
+    }
+
     /**
      * Starts to remove unnecessary segments, unless a removal is in progress.
      *
@@ -74,7 +79,7 @@ public final class SegmentRemover implements Closeable {
         if (before != null && before.isDone()) {
             finish(before);
         }
-        if (running == null && !numbers.isEmpty() && numbers.first() < firstNeeded) {
+        if (running == null && hasWaiting()) {
             List<Long> unnecessary = List.copyOf(numbers.headSet(firstNeeded));
             numbers.headSet(firstNeeded).clear();
             CompletableFuture<Void> started = CompletableFuture.runAsync(() -> remove(unnecessary), executor);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -28,8 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentReclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentReclaimer.class);
-    /** The bytes that a sync may copy, in addition to twice its own. */
-    private static final int MIN_BUDGET_BYTES = 16 << 10;
     /** Each record that is read counts at least this much, which limits the reads of one sync. */
     private static final int MIN_READ_BYTES = 256;
 
@@ -53,11 +52,16 @@ final class SegmentReclaimer {
     private final AtomicLong segmentBytes = new AtomicLong();
     private final AtomicLong movedRecords = new AtomicLong();
     private final AtomicLong removedSegments = new AtomicLong();
+    private PassRetries retries = new PassRetries();
     private long oldest;
+    /** The last entry of the first holder that the current pass has copied or skipped. */
+    private long after;
+
     private long budget;
     private boolean checkNeeded = true;
     private boolean emptied;
-    private boolean warnedOfRead;
+    /** True if a segment stays only because the later ones have fewer than two complete tables. */
+    private boolean needsTable;
 
     SegmentReclaimer(LogFiles files, SegmentRemover remover, LogReader reader, Map<Long, Long> segments) {
         this.files = files;
@@ -91,14 +95,38 @@ final class SegmentReclaimer {
         checkNeeded = true;
     }
 
+    /** Returns whether entries can be copied from a segment up to this one. */
+    boolean hasCopiesUpTo(long segment) {
+        return !holders.isEmpty() && oldest <= segment;
+    }
+
+    /** Returns whether a complete table would let a segment be removed. */
+    boolean needsTable() {
+        return needsTable;
+    }
+
+    /** Returns whether {@link #removeUnneeded} has anything to do. */
+    boolean hasRemovals() {
+        return checkNeeded || remover.hasWaiting();
+    }
+
+    /** Permits the next pass over a segment with failed reads, if it is due. Otherwise returns its time. */
+    long retryIfDue(long nowNanos) {
+        if (!holders.isEmpty() || !retries.mustPause()) {
+            return Long.MAX_VALUE;
+        }
+        long atNanos = retries.resumeIfDue(nowNanos);
+        checkNeeded |= !retries.mustPause();
+        return atNanos;
+    }
+
     /**
      * Copies entries of the oldest segment, if that is being emptied. The next call must be {@link #afterSync}.
      *
-     * @param newBytes the growth of the log since the previous call
+     * @param maxBytes the limit, which the last record can exceed
      */
-    void copyOldRecords(long newBytes, Copier copier) throws IOException {
-        budget = MIN_BUDGET_BYTES + 2 * newBytes;
-        long after = 0;
+    void copyOldRecords(long maxBytes, Copier copier) throws IOException {
+        budget = maxBytes;
         while (budget > 0 && !holders.isEmpty()) {
             ReplicaLog replica = holders.getFirst();
             LogIndex.Span span = replica.isRemoved() ? null : replica.index().firstSpanIn(oldest, after);
@@ -112,39 +140,49 @@ final class SegmentReclaimer {
         }
     }
 
-    /** Copies the first entries of a span to one record, and returns the last of them. */
+    /** Copies the first entries of a span to one record, unless they are unreadable. Returns the last one. */
     private long copyStartOf(LogIndex.Span span, ReplicaLog replica, Copier copier) throws IOException {
         long first = span.firstIndex();
         List<Entry> entries = new ArrayList<>();
         try {
             collect(span, replica.index(), entries);
-            warnedOfRead = false;
-        } catch (CorruptLogException e) {
+        } catch (IOException e) {
+            // This does not affect the new records, so the log continues.
             if (entries.isEmpty()) {
+                return skip(span, replica, e);
+            }
+        }
+        moves.add(new Move(replica, first, entries.size(), copier.append(replica, entries)));
+        movedRecords.incrementAndGet();
+        return first + entries.size() - 1;
+    }
+
+    /** Leaves a span for the next pass, or declares its first record lost. Returns the last skipped entry. */
+    private long skip(LogIndex.Span span, ReplicaLog replica, IOException failure) {
+        String problem = failure.toString();
+        if (failure instanceof CorruptLogException damage) {
+            problem = damage.file() + " in " + files.disk().location() + " is damaged at offset " + damage.offset();
+            if (retries.isExhausted()) {
+                long first = span.firstIndex();
                 long last = replica.index().find(first, 0).lastIndex();
                 LOG.warn(
                         "the entries {} to {} of group {} are lost: {}. Restart the group, so that it fetches them",
                         first,
                         last,
                         replica.group(),
-                        e.file() + " in " + files.disk().location() + " is damaged at offset " + e.offset());
+                        problem);
                 replica.setDamaged();
                 moves.add(new Move(replica, first, (int) (last - first + 1), RecordPlace.LOST));
                 return last;
             }
-        } catch (IOException e) {
-            // This does not affect the new records, so the log continues and the next sync tries again.
-            if (!warnedOfRead) {
-                LOG.warn("cannot read old entries of group {}, so the shared log grows", replica.group(), e);
-            }
-            warnedOfRead = true;
-            budget = 0;
         }
-        if (!entries.isEmpty()) {
-            moves.add(new Move(replica, first, entries.size(), copier.append(replica, entries)));
-            movedRecords.incrementAndGet();
+        if (retries.fail()) {
+            LOG.warn(
+                    "cannot read old entries of group {}: {}. The shared log grows and tries again; check the disk",
+                    replica.group(),
+                    problem);
         }
-        return first + entries.size() - 1;
+        return span.lastIndex(); // an index can move only the start of a span
     }
 
     /** Reads whole records from the start of a span, as long as their entries fit into one record. */
@@ -165,7 +203,13 @@ final class SegmentReclaimer {
     }
 
     private List<Entry> readRecord(LogIndex index, long first) throws IOException {
-        return reader.read(index, first, index.find(first, 0).lastIndex(), Integer.MAX_VALUE);
+        LogIndex.Location location = index.find(first, 0);
+        try {
+            return reader.read(index, first, location.lastIndex(), Integer.MAX_VALUE);
+        } catch (CorruptLogException e) {
+            files.allocator().neverReuse(Set.of(location.segment()));
+            throw e;
+        }
     }
 
     /** Reads all entries of a replica, which must be written, and returns those of its damaged records. */
@@ -190,7 +234,16 @@ final class SegmentReclaimer {
         moves.forEach(move -> move.replica().index().move(move.firstIndex(), move.count(), move.place()));
         moves.clear();
         // A check visits all groups, as a complete table does.
-        if (emptied || (checkNeeded && tables.lastWasComplete())) {
+        proceed(emptied || (checkNeeded && tables.lastWasComplete()), tables, current);
+    }
+
+    /** Removes the segments that are not needed, without waiting for a complete table. All records must be durable. */
+    void removeUnneeded(TablePlan tables, SegmentHeader current) throws IOException {
+        proceed(checkNeeded, tables, current);
+    }
+
+    private void proceed(boolean withCheck, TablePlan tables, SegmentHeader current) throws IOException {
+        if (withCheck) {
             check(tables, current);
         }
         reader.closeBefore(remover.firstNeeded());
@@ -204,19 +257,23 @@ final class SegmentReclaimer {
             first = replica.index().firstSegment(first);
             liveBytes += replica.index().liveBytes();
         }
-        long needed = Math.min(first, tables.firstNeededSegment());
+        long needed = Math.min(first, Math.max(sizes.firstKey(), tables.firstNeededSegment()));
         remover.keepFrom(needed);
         while (sizes.firstKey() < needed) {
             segmentBytes.addAndGet(-sizes.pollFirstEntry().getValue());
             removedSegments.incrementAndGet();
         }
         emptied = false;
-        checkNeeded = needed < first;
+        needsTable = needed < first;
+        checkNeeded = needsTable;
         long slack = (long) files.allocator().segmentBytes() + current.capacity();
         if (first != oldest) {
             holders.clear();
+            after = 0;
+            retries = new PassRetries();
         }
         if (holders.isEmpty()
+                && !retries.mustPause()
                 && needed == first
                 && first < current.number()
                 && segmentBytes.get() > 2 * liveBytes + slack) {

@@ -38,6 +38,14 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SharedWriter implements Closeable {
     /** A segment has room for this number of complete tables, even if that exceeds the usual size. */
     private static final int TABLES_PER_SEGMENT = 4;
+    /** The bytes that a sync may copy, in addition to twice its own. */
+    private static final int MIN_COPY_BYTES = 16 << 10;
+    /** The bytes that a step of {@link #reclaim} may copy. */
+    private static final int STEP_COPY_BYTES = 512 << 10;
+    /** The time without syncs before a step of {@link #reclaim}. */
+    private static final long STEP_PAUSE_NANOS = 20_000_000;
+
+    private static final long FULL_DISK_PAUSE_NANOS = 1_000_000_000;
 
     private final LogFiles files;
     private final SegmentWriter segments;
@@ -55,6 +63,12 @@ public final class SharedWriter implements Closeable {
     private long proven;
     /** The value of {@link #writtenBytes} when records were last moved or could have been. */
     private long bytesAtLastMove;
+    /** The segment of the last sync for a group. {@link #reclaim} empties no later one, so its copying ends. */
+    private long lastUsedSegment;
+    /** The value of {@link #syncs} when the next step of {@link #reclaim} was planned. */
+    private long syncsAtPlan;
+
+    private long stepAtNanos;
 
     public SharedWriter(LogFiles files, RecoveredSharedLog recovered, LogReader reader) throws IOException {
         SegmentRemover remover = files.newRemover(recovered.otherSegments().keySet());
@@ -262,7 +276,49 @@ public final class SharedWriter implements Closeable {
             makeRoomFor(0);
         }
         long newBytes = writtenBytes.get() - bytesAtLastMove + segments.end() - segments.durable();
-        reclaimer.copyOldRecords(newBytes, this::appendCopy);
+        syncWithCopies(MIN_COPY_BYTES + 2 * newBytes);
+        lastUsedSegment = segments.header().number();
+    }
+
+    /** See {@link io.jangada.storage.SharedLog#reclaim}. */
+    public long reclaim(long nowNanos) throws IOException {
+        long retryAtNanos = reclaimer.retryIfDue(nowNanos);
+        if (!reclaimer.hasRemovals() && !reclaimer.hasCopiesUpTo(lastUsedSegment)) {
+            return retryAtNanos;
+        }
+        if (syncs.get() != syncsAtPlan) {
+            stepAtNanos = nowNanos + STEP_PAUSE_NANOS;
+        } else if (nowNanos - stepAtNanos >= 0) {
+            stepAtNanos = nowNanos + (reclaimStep() ? STEP_PAUSE_NANOS : FULL_DISK_PAUSE_NANOS);
+        }
+        syncsAtPlan = syncs.get();
+        return stepAtNanos;
+    }
+
+    /** Returns false if the step has to wait for disk space. A write without space would fail all groups. */
+    private boolean reclaimStep() throws IOException {
+        if (changed.isEmpty()) {
+            reclaimer.removeUnneeded(tables, segments.header());
+        }
+        boolean copies = reclaimer.hasCopiesUpTo(lastUsedSegment);
+        if (!copies && !reclaimer.needsTable() && changed.isEmpty()) {
+            return true;
+        }
+        int copyBytes = copies ? Math.min(STEP_COPY_BYTES, files.allocator().segmentBytes() / 4) : 0;
+        if (!segments.hasRoomFor(2L * copyBytes + Blocks.BYTES + tables.maxSize())
+                && !files.allocator().canCreate()) {
+            return false;
+        }
+        makeRoomFor(0);
+        if (reclaimer.needsTable()) {
+            tables.requestComplete();
+        }
+        syncWithCopies(copyBytes);
+        return true;
+    }
+
+    private void syncWithCopies(long maxCopyBytes) throws IOException {
+        reclaimer.copyOldRecords(maxCopyBytes, this::appendCopy);
         finishWrite();
         bytesAtLastMove = writtenBytes.get();
         segments.prepareNext();

@@ -15,6 +15,7 @@ import io.jangada.storage.SharedLogView;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.MemoryDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,20 @@ class SharedLogCrashTest {
                 } catch (IOException e) {
                     requirePowerFailure(e);
                 }
+                recover(run);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, MANY})
+    void aPowerFailureWhileAnIdleLogReclaimsLosesNothing(int groups) throws IOException {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SharedLogRun run = new SharedLogRun(seed).open().create(groups);
+            for (int life = 0; life < 3; life++) {
+                run.write(20);
+                run.disk.setFaults(Faults.powerFailureAfter(run.disk.operations() + run.random.nextInt(16)));
+                assertThat(run.reclaim(Duration.ofMinutes(1))).isTrue();
                 recover(run);
             }
         }

@@ -13,6 +13,7 @@ import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogView;
 import io.jangada.storage.disk.MemoryDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,8 @@ final class SharedLogRun {
     private @Nullable SharedLog log;
     /** The group whose creation or removal is in progress. */
     private @Nullable GroupId changing;
+
+    private long nowNanos;
 
     SharedLogRun(long seed) {
         this(new SimDisk("shared"), new Random(seed), new ArrayList<>());
@@ -62,7 +65,11 @@ final class SharedLogRun {
 
     /** Opens the log and all groups. An interrupted creation or removal may have happened or not. */
     SharedLogRun open() throws IOException {
-        log = SharedLog.open(disk, OWNER, options(random));
+        return open(options(random));
+    }
+
+    SharedLogRun open(LogOptions options) throws IOException {
+        log = SharedLog.open(disk, OWNER, options);
         GroupId unsure = changing;
         if (unsure != null && groups.stream().noneMatch(group -> group.id.equals(unsure))) {
             log().remove(unsure);
@@ -141,6 +148,18 @@ final class SharedLogRun {
         for (ModelledGroup group : groups) {
             view(group).sync();
         }
+    }
+
+    /** Reclaims space as an idle host does, for at most this time. Returns whether the log has nothing more to do. */
+    boolean reclaim(Duration limit) {
+        long endNanos = nowNanos + limit.toNanos();
+        long atNanos = log().reclaim(nowNanos);
+        while (atNanos <= endNanos) {
+            assertThat(atNanos).isGreaterThan(nowNanos);
+            nowNanos = atNanos;
+            atNanos = log().reclaim(nowNanos);
+        }
+        return atNanos == Long.MAX_VALUE;
     }
 
     void crash() {

@@ -27,6 +27,7 @@ import io.jangada.testkit.conformance.StoreFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -175,11 +176,28 @@ class SharedLogTest {
         for (int step = 0; step < 100; step++) {
             run.replace(run.groups.get(1));
         }
+        assertThat(run.reclaim(Duration.ofMinutes(3))).isTrue();
         assertThat(run.segments()).doesNotContain(first);
         ModelledGroup hit = run.groups.get(0);
         SharedLogRun restarted = run.onCopy().open();
         requireOnlySecondEntryLost(restarted, restarted.view(hit));
         requireOnlySecondEntryLost(run, run.reopen(hit));
+    }
+
+    @Test
+    void repeatedStartsWithTheSameDamageAddNoSegments() throws IOException {
+        SharedLogRun run = withDamagedEntry();
+        run.checkpoint();
+        run.crash();
+        List<String> segments = run.open().segments();
+        for (int start = 0; start < 3; start++) {
+            run.crash();
+            requireOnlySecondEntryLost(run, run.open().view(run.groups.get(0)));
+        }
+        assertThat(run.segments()).isEqualTo(segments);
+        run.groups.get(0).repair(run.view(run.groups.get(0)));
+        run.crash();
+        run.groups.get(0).requireIntact(run.open().view(run.groups.get(0)));
     }
 
     @Test
