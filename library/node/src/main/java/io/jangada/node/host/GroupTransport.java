@@ -16,6 +16,7 @@ import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.request.Inbox;
+import java.util.function.LongSupplier;
 
 /**
  * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
@@ -44,11 +45,18 @@ public final class GroupTransport implements Transport {
     }
 
     /** Returns the timers for the event loop of this group. */
-    public LoopTimers timersFor(Raft raft, Inbox<?> inbox, Journal journal, LoopReports reports, LoopMeter meter) {
+    public LoopTimers timersFor(
+            Raft raft,
+            Inbox<?> inbox,
+            Journal journal,
+            LongSupplier appliedIndex,
+            LoopReports reports,
+            LoopMeter meter) {
         journal.measureOnRequest(groups::spaceIsLow);
         journal.joinIfShared(groups.journal());
         leadership.attach(inbox);
-        HostedLoop hosted = new HostedLoop(raft, contacts, leadership, inbox, journal, reports, meter);
+        ApplyLag lag = new ApplyLag(appliedIndex, raft.status().lastIndex());
+        HostedLoop hosted = new HostedLoop(raft, contacts, leadership, lag, inbox, journal, reports, meter);
         groups.add(id, hosted);
         contacts.publish(raft.status());
         return hosted;

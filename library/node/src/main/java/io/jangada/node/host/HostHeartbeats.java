@@ -75,7 +75,9 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         }
     }
 
-    /** Sets the policy that the following heartbeats report. Thread-safe. */
+    /**
+     * Sets the policy that the following heartbeats report. A host that is unfit to lead omits SPREADS. Thread-safe.
+     */
     void announce(LeaderPolicy next) {
         if (policy != next) {
             policy = next;
@@ -180,7 +182,9 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         long next = version + 1;
         version = next;
         LeaderPolicy current = policy;
-        current.addTo(table);
+        // The fitness is read after the rows, so that no table offers a restarted group before it can lead.
+        boolean fit = groups.reportFitness();
+        (current == LeaderPolicy.SPREADS && !fit ? LeaderPolicy.PASSIVE : current).addTo(table);
         if (announced.policy() != current) {
             announced = new Announced(current, next);
         }

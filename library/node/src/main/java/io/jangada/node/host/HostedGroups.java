@@ -26,7 +26,7 @@ public final class HostedGroups implements Worker {
     private final HostMemory memory = new HostMemory();
     private final SharedJournal journal = new SharedJournal();
     private volatile long nextNanos;
-    private volatile boolean lacksSpace;
+    private volatile boolean reportedFit;
     private long passes;
 
     public HostedGroups(long nowNanos) {
@@ -75,9 +75,15 @@ public final class HostedGroups implements Worker {
                 .toList();
     }
 
-    /** Returns whether a group had too little disk space at the latest check. */
-    boolean lacksSpace() {
-        return lacksSpace;
+    /** Returns whether all running groups are fit to lead. {@link #takeChange} reports when the result is outdated. */
+    boolean reportFitness() {
+        boolean fit = isFit();
+        reportedFit = fit;
+        return fit;
+    }
+
+    private boolean isFit() {
+        return loops.values().stream().noneMatch(HostedLoop::isUnfitToLead);
     }
 
     void rowChanged() {
@@ -117,15 +123,15 @@ public final class HostedGroups implements Worker {
             boolean all = spaceLow.getAndSet(false);
             // The groups usually share a disk, so they take turns to measure it.
             long turn = passes++ % Math.max(1, loops.size());
-            boolean anyLacksSpace = false;
             for (HostedLoop loop : loops.values()) {
-                anyLacksSpace |= loop.lacksSpace();
                 loop.check();
                 if (all || turn-- == 0) {
                     loop.measureSpace();
                 }
             }
-            lacksSpace = anyLacksSpace;
+            if (isFit() != reportedFit) {
+                rowChanged();
+            }
         }
         return nextNanos;
     }

@@ -26,6 +26,7 @@ final class HostedLoop extends LoopTimers {
 
     private final GroupContacts contacts;
     private final GroupLeadership leadership;
+    private final ApplyLag lag;
     private final Inbox<?> inbox;
     private final Journal journal;
     private final LoopReports reports;
@@ -33,7 +34,10 @@ final class HostedLoop extends LoopTimers {
     private final ObjLongConsumer<NodeId> onContact = this::contact;
 
     private volatile boolean idle;
-    private volatile boolean lacksSpace;
+    /** True if the disk hangs or has too little space. */
+    private volatile boolean diskUnfit;
+
+    private volatile long commitIndex;
     private long turns;
     /** The number of the turn that runs; 0 between turns. */
     private volatile long runningTurn;
@@ -44,6 +48,7 @@ final class HostedLoop extends LoopTimers {
             Raft raft,
             GroupContacts contacts,
             GroupLeadership leadership,
+            ApplyLag lag,
             Inbox<?> inbox,
             Journal journal,
             LoopReports reports,
@@ -51,6 +56,7 @@ final class HostedLoop extends LoopTimers {
         super(raft);
         this.contacts = contacts;
         this.leadership = leadership;
+        this.lag = lag;
         this.inbox = inbox;
         this.journal = journal;
         this.reports = reports;
@@ -78,9 +84,8 @@ final class HostedLoop extends LoopTimers {
             contacts.refresh(onContact);
         }
         leadership.runTurn(raft, status, nowNanos);
-        if (lacksSpace == raft.hasAmpleSpace()) {
-            lacksSpace = !lacksSpace;
-        }
+        diskUnfit = !raft.hasAmpleSpace() || raft.diskStall(nowNanos).isThere();
+        commitIndex = status.commitIndex();
         long overdueNanos = nowNanos - raft.nextDeadline();
         if (status.leads()) {
             idle = overdueNanos >= 0
@@ -135,9 +140,9 @@ final class HostedLoop extends LoopTimers {
         return leadership;
     }
 
-    /** Thread-safe. */
-    boolean lacksSpace() {
-        return lacksSpace;
+    /** Returns whether this node runs, but would reject or stall requests as a leader. Thread-safe. */
+    boolean isUnfitToLead() {
+        return (diskUnfit || lag.lags()) && row() != null;
     }
 
     /** Makes the loop run a turn. Thread-safe. */
@@ -150,8 +155,9 @@ final class HostedLoop extends LoopTimers {
         journal.wake();
     }
 
-    /** Looks for a blocked loop and for blocked user code. Only for the thread of {@link HostedGroups}. */
+    /** Looks for a blocked loop and for blocked or lagging user code. Only for the thread of {@link HostedGroups}. */
     void check() {
+        lag.check(commitIndex);
         long turn = runningTurn;
         boolean blocked = turn != 0 && turn == checkedTurn;
         checkedTurn = turn;

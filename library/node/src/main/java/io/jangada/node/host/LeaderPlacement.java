@@ -63,6 +63,7 @@ public final class LeaderPlacement implements Worker {
             }
             draining = true;
             fewestLed = Integer.MAX_VALUE;
+            moves.forgetDepartures();
             drains.add(done);
             announce();
         }
@@ -75,6 +76,7 @@ public final class LeaderPlacement implements Worker {
         Runnable completion;
         synchronized (this) {
             draining = false;
+            moves.forgetDepartures();
             announce();
             completion = endDrains();
         }
@@ -95,9 +97,8 @@ public final class LeaderPlacement implements Worker {
         completion.run();
     }
 
-    /** A leader with too little disk space rejects commands, so its host does not ask for leaderships. */
     private void announce() {
-        LeaderPolicy running = spreads && !groups.lacksSpace() ? LeaderPolicy.SPREADS : LeaderPolicy.PASSIVE;
+        LeaderPolicy running = spreads ? LeaderPolicy.SPREADS : LeaderPolicy.PASSIVE;
         heartbeats.announce(draining ? LeaderPolicy.DRAINS : running);
     }
 
@@ -117,7 +118,6 @@ public final class LeaderPlacement implements Worker {
         Runnable completion = () -> {};
         long nextNanos = nowNanos + timing.heartbeatIntervalNanos();
         synchronized (this) {
-            announce();
             moves.update(nowNanos);
             if (draining) {
                 if ((!drains.isEmpty() || heartbeats.leaders() > 0) && transferAll(nowNanos) && !drains.isEmpty()) {
@@ -150,7 +150,7 @@ public final class LeaderPlacement implements Worker {
             fewestLed = led.size();
             progressNanos = nowNanos;
         }
-        for (GroupLeadership group : led) {
+        for (GroupLeadership group : moves.failedLast(led, nowNanos)) {
             if (!moves.isFull() && !moves.isOpen(group) && !moves.pauses(group, true, nowNanos)) {
                 moves.successorsOf(group).stream()
                         .min(byPreference(group))
@@ -164,6 +164,7 @@ public final class LeaderPlacement implements Worker {
     private Comparator<NodeId> byPreference(GroupLeadership group) {
         Membership members = group.membership();
         return Comparator.comparing((NodeId host) -> moves.hasFailed(group, host))
+                .thenComparing(moves::isPaused)
                 .thenComparingInt(host -> -members.infoOf(host).priority())
                 .thenComparing(host -> !asksForLeaders(host))
                 .thenComparingInt(moves::leadersOf);

@@ -38,7 +38,7 @@ final class LeaderSpread {
         List<GroupLeadership> led =
                 groups.led().stream().filter(group -> !moves.isOpen(group)).toList();
         int own = led.size();
-        for (GroupLeadership group : led) {
+        for (GroupLeadership group : moves.failedLast(led, nowNanos)) {
             if (quotas.isEmpty() || moves.isFull()) {
                 break;
             }
@@ -67,7 +67,7 @@ final class LeaderSpread {
         // A host below the average waits while the others are moving leaders, because it will get some itself.
         if (!changing || (long) own * hosts > total) {
             counts.forEach((host, count) -> {
-                if (own - count >= MIN_DIFFERENCE) {
+                if (own - count >= MIN_DIFFERENCE && !moves.isPaused(host)) {
                     quotas.put(host, Math.max(1, (own - count) / hosts));
                 }
             });

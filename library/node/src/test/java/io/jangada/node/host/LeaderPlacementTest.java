@@ -11,6 +11,9 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.node.Group;
 import io.jangada.node.SharedTransport;
+import io.jangada.node.apply.Applier;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.host.VirtualHosts.WorkerOf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,12 +26,11 @@ import org.junit.jupiter.api.Test;
 
 /** Hosts spread their leaders evenly, and a draining host has none. */
 class LeaderPlacementTest {
-    private static final int GROUPS = 30;
-
     private final VirtualHosts hosts = new VirtualHosts(1);
+    private int groupCount = 30;
 
-    private static LongStream groups() {
-        return LongStream.rangeClosed(1, GROUPS);
+    private LongStream groups() {
+        return LongStream.rangeClosed(1, groupCount);
     }
 
     private void start(boolean spreads) {
@@ -132,6 +134,145 @@ class LeaderPlacementTest {
         hosts.pass(10_000);
 
         assertThat(counts()).containsExactly(15L, 15L, 0L);
+    }
+
+    @Test
+    void aFailedTransferPausesItsTargetForAllGroups() {
+        startUneven();
+        Set<GroupId> blocked = new HashSet<>();
+        hosts.lost = (group, message) -> {
+            if (message instanceof TimeoutNow) {
+                blocked.add(group);
+            }
+            return message instanceof TimeoutNow;
+        };
+
+        spreadOn(1, 3);
+        hosts.pass(20_000);
+        assertThat(blocked).hasSize(15);
+
+        hosts.lost = (group, message) -> false;
+        hosts.pass(20_000);
+        assertThat(counts()).containsExactly(15L, 0L, 15L);
+    }
+
+    @Test
+    void aHostTakesNoLeadersForAsLongAsItsDiskHangs() {
+        startUneven();
+        hosts.blocked.add(new WorkerOf(3, 30, Journal.class));
+        hosts.node(1, 30).propose(Group.bytes("a"));
+        hosts.pass(310_000);
+
+        spreadOn(1, 2, 3);
+        hosts.pass(10_000);
+        assertThat(counts()).containsExactly(15L, 15L, 0L);
+
+        hosts.blocked.clear();
+        hosts.pass(10_000);
+        assertThat(counts()).containsExactly(10L, 10L, 10L);
+    }
+
+    /** Restarts host 3 with a state machine that does not apply its log. Its transport spreads before it has groups. */
+    private void restartWithABlockedStateMachine() {
+        start(true);
+        hosts.kill(3);
+        hosts.pass(5_000);
+        hosts.blocked.add(new WorkerOf(3, 30, Applier.class));
+        groups().forEach(group -> hosts.start(3, group));
+        hosts.pass(20_000);
+        assertThat(counts()).containsExactly(15L, 15L, 0L);
+    }
+
+    @Test
+    void aRestartedHostTakesLeadersOnlyWhenItsStateMachinesHaveCaughtUp() {
+        restartWithABlockedStateMachine();
+
+        hosts.blocked.clear();
+        hosts.pass(10_000);
+
+        assertThat(counts()).containsExactly(10L, 10L, 10L);
+    }
+
+    @Test
+    void aBlockedStateMachineKeepsLeadersAwayForOnlyFiveMinutes() {
+        restartWithABlockedStateMachine();
+
+        hosts.pass(300_000);
+
+        assertThat(counts()).containsExactly(10L, 10L, 10L);
+    }
+
+    @Test
+    void aFailedGroupKeepsNoLeadersAway() {
+        restartWithABlockedStateMachine();
+
+        hosts.storage(3, 30).failSync = true;
+        hosts.node(hosts.leader(30), 30).propose(Group.bytes("a"));
+        hosts.pass(10_000);
+
+        assertThat(counts()).containsExactly(10L, 10L, 10L);
+    }
+
+    /** Starts with all leaders on host 1 and a drained host 2. The first groups decline each move to host 3. */
+    private void startWithDecliningGroups(int declining) {
+        start(false);
+        hosts.host(1).drain();
+        hosts.host(3).drain();
+        hosts.pass(2_000);
+        hosts.lost = (group, message) -> !group.equals(SharedTransport.HOST_GROUP)
+                && group.value() <= declining
+                && (message.to().value() == 3 || message.from().value() == 3);
+        hosts.host(1).resume();
+        hosts.host(2).drain();
+        hosts.pass(2_000);
+        hosts.host(3).resume();
+        hosts.pass(1_000);
+        assertThat(counts()).containsExactly((long) groupCount, 0L, 0L);
+    }
+
+    @Test
+    void groupsThatDeclineDoNotStopTheSpreading() {
+        startWithDecliningGroups(15);
+
+        spreadOn(1, 3);
+        hosts.pass(10_000);
+
+        assertThat(counts()).containsExactly(15L, 0L, 15L);
+    }
+
+    @Test
+    void groupsThatDeclineDoNotStopADrain() {
+        groupCount = 270;
+        startWithDecliningGroups(260);
+
+        hosts.host(1).drain();
+        hosts.pass(1_000);
+
+        assertThat(counts()).containsExactly(260L, 0L, 10L);
+    }
+
+    @Test
+    void aDrainBacksOffWhenALeadershipKeepsReturning() {
+        groupCount = 1;
+        start(false);
+        hosts.host(1).drain();
+        hosts.pass(1_000);
+        int returns = 0;
+
+        // A leader of an older release does this if host 1 has the highest priority.
+        for (int seconds = 0; seconds < 200; seconds += 4) {
+            if (hosts.leader(1) != 1) {
+                transfer(1, 1);
+                returns++;
+            }
+            hosts.pass(4_000);
+        }
+
+        assertThat(returns).isBetween(3, 5);
+        assertThat(hosts.leader(1)).isEqualTo(1);
+        CompletableFuture<List<GroupId>> drained = hosts.host(1).drain();
+        hosts.pass(1_000);
+        assertThat(drained).isCompletedWithValue(List.of());
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.jangada.node.Worker;
 import io.jangada.node.loop.NodeLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,12 @@ final class VirtualHosts {
             worker.onWork(() -> deadlineNanos = 0);
         }
     }
+
+    /** One kind of worker of one node. */
+    record WorkerOf(long host, long group, Class<?> type) {}
+
+    /** The workers that do not run, as if a call blocked them. */
+    final Set<WorkerOf> blocked = new HashSet<>();
 
     final Random random;
     Membership membership = Membership.ofVoters(NodeId.of(1), NodeId.of(2), NodeId.of(3));
@@ -197,7 +204,7 @@ final class VirtualHosts {
         }
         boolean worked = false;
         for (Task task : tasks) {
-            if (task.deadlineNanos <= nowNanos && !task.running) {
+            if (task.deadlineNanos <= nowNanos && !task.running && !isBlocked(task)) {
                 worked = true;
                 loopTurns += task.worker instanceof NodeLoop<?> ? 1 : 0;
                 task.deadlineNanos = Long.MAX_VALUE;
@@ -208,6 +215,10 @@ final class VirtualHosts {
             }
         }
         return worked;
+    }
+
+    private boolean isBlocked(Task task) {
+        return blocked.contains(new WorkerOf(task.place.host(), task.place.group(), task.worker.getClass()));
     }
 
     private final class Wire implements Transport {
