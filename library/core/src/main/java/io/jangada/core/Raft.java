@@ -219,7 +219,8 @@ public final class Raft {
     /**
      * Records that a peer had the same term and leader as this node at about this time. The caller knows that from
      * heartbeats that many groups share. The contact delays elections and keeps a leader in its role. It confirms no
-     * read and extends no lease, so a wrong contact cannot violate safety.
+     * read and extends no lease, so a wrong contact cannot violate safety. A leader that has contact with a former
+     * member reports the removal to it.
      */
     public void contact(NodeId peer, long atNanos) {
         roles.contact(peer, atNanos);

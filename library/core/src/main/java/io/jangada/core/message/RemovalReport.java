@@ -4,7 +4,8 @@ import io.jangada.core.model.NodeId;
 
 /**
  * The response to a {@link RemovalQuery}: the latest membership of the sender is committed and lacks the receiver. That
- * alone proves no removal, because the membership can be older than the addition of the receiver.
+ * alone proves no removal, because the membership can be older than the addition of the receiver. A leader on a host
+ * also sends it to a former member that still follows it.
  *
  * @param term the current term of the sender
  * @param membershipIndex the index of that membership

@@ -60,6 +60,9 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
         return false;
     }
 
+    /** Called if this peer reports that this node is not a member. A follower of that peer then has no leader. */
+    void stopFollowing(NodeId peer) {}
+
     /** Called before the first message of a later {@linkplain Replicas replica} of this peer. */
     void replicaReplaced(NodeId peer) {}
 

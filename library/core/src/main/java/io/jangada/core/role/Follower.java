@@ -76,6 +76,11 @@ final class Follower extends NonLeader {
     /** The new replica would report a repeated command as not appended, although the leader may have appended it. */
     @Override
     void replicaReplaced(NodeId peer) {
+        stopFollowing(peer);
+    }
+
+    @Override
+    void stopFollowing(NodeId peer) {
         if (peer.equals(leader)) {
             leader = NodeId.NONE;
         }

@@ -7,6 +7,8 @@ import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Decides whether this node was removed from its group.
@@ -22,7 +24,10 @@ import io.jangada.core.model.NodeId;
  *       send nothing to former members, so a node without a leader asks for this once per second.
  * </ol>
  *
- * {@link RemovalQuery} and {@link RemovalReport} change no term, vote or entry.
+ * <p>On hosts, shared heartbeats keep a follower with its leader even if it has missed its removal. So a leader that
+ * still has {@linkplain #contact contact} with a former member sends it a report, and that node then asks.
+ *
+ * <p>{@link RemovalQuery} and {@link RemovalReport} change no term, vote or entry.
  */
 final class RemovalCheck {
     private static final long INTERVAL_NANOS = 1_000_000_000;
@@ -43,6 +48,11 @@ final class RemovalCheck {
     private boolean confirmed;
     private boolean asking;
     private long nextQueryNanos;
+
+    /** The former members that still follow this leader. */
+    private final Set<NodeId> unaware = new TreeSet<>();
+
+    private long reportAtNanos;
 
     RemovalCheck(Context context, Transitions transitions, TermGate gate) {
         this.context = context;
@@ -71,9 +81,26 @@ final class RemovalCheck {
         }
         if (message instanceof RemovalReport report) {
             confirmed |= asking && isInSameGroup(report.from()) && isAfterAddition(report);
+            if (report.term() == context.term()) {
+                transitions.role().stopFollowing(report.from());
+            }
             return true;
         }
         return false;
+    }
+
+    /** Records that a node that is not a member has the same term and leader as this node. */
+    void contact(NodeId node, long atNanos) {
+        if (transitions.role() instanceof Leader) {
+            // Most removed nodes learn of their removal from the log within this time.
+            reportAtNanos = unaware.isEmpty() ? atNanos + INTERVAL_NANOS : reportAtNanos;
+            unaware.add(node);
+        }
+    }
+
+    /** Returns whether a report waits for a later step. */
+    boolean hasReports() {
+        return !unaware.isEmpty();
     }
 
     /** Records a message of the current term after the role has handled it. */
@@ -90,6 +117,10 @@ final class RemovalCheck {
 
     /** Looks for a removal in the log, and asks the members if that is due. */
     void endStep() {
+        if (hasReports() && context.now() - reportAtNanos >= 0) {
+            unaware.forEach(this::answer);
+            unaware.clear();
+        }
         if (hasLeader()) {
             confirmed = false;
             asking = false;

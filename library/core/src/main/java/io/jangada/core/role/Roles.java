@@ -198,7 +198,11 @@ public final class Roles {
     }
 
     public void contact(NodeId peer, long atNanos) {
-        transitions.role().contact(peer, atNanos);
+        if (context.membership().isMember(peer)) {
+            transitions.role().contact(peer, atNanos);
+        } else {
+            removal.contact(peer, atNanos);
+        }
     }
 
     public void setDraining(Set<NodeId> nodes) {
@@ -210,6 +214,9 @@ public final class Roles {
     }
 
     public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
-        return transitions.role().checkIdle(inContact, nowNanos) && !context.writes.isPending() && damage().isNone();
+        return transitions.role().checkIdle(inContact, nowNanos)
+                && !context.writes.isPending()
+                && damage().isNone()
+                && !removal.hasReports();
     }
 }

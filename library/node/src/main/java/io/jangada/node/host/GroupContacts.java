@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ final class GroupContacts {
     private final HostedGroups groups;
     private final HostHeartbeats heartbeats;
     private final Set<NodeId> inContact = new HashSet<>();
+    /** The nodes that have left the group while this one ran. They may have missed their removal. */
+    private final Set<NodeId> former = new TreeSet<>();
+
     private final AtomicBoolean warned = new AtomicBoolean();
 
     private volatile @Nullable GroupRow row;
@@ -67,6 +71,8 @@ final class GroupContacts {
         Membership current = status.currentMembership();
         boolean otherMembers = !Objects.equals(current, membership);
         if (otherMembers) {
+            former.addAll(membership.members());
+            current.members().forEach(former::remove);
             membership = current;
             // A removed node gets no heartbeats, so it must not count those of the hosts.
             members = current.isMember(status.self()) ? current.members() : List.of();
@@ -87,7 +93,7 @@ final class GroupContacts {
         return true;
     }
 
-    /** Passes each member with contact and the time of the contact to the action. */
+    /** Passes each member with contact and the time of the contact to the action. On a leader, also former members. */
     void refresh(ObjLongConsumer<NodeId> action) {
         GroupRow own = row;
         anyWaiting = false;
@@ -105,6 +111,19 @@ final class GroupContacts {
             // The end of a contact wakes the loop, so that contact has lasted until the latest heartbeat.
             if (agrees || inContact.remove(member)) {
                 action.accept(member, host.heardAtNanos());
+            }
+        }
+        if (own != null && !former.isEmpty() && own.leader().equals(heartbeats.self())) {
+            refreshFormer(own, action);
+        }
+    }
+
+    private void refreshFormer(GroupRow own, ObjLongConsumer<NodeId> action) {
+        for (NodeId node : former) {
+            PeerHost host = heartbeats.peer(node);
+            GroupRow other = host == null ? null : host.row(group);
+            if (host != null && other != null && own.hasSameLeader(other)) {
+                action.accept(node, host.heardAtNanos());
             }
         }
     }

@@ -198,6 +198,22 @@ class IdleGroupsTest {
     }
 
     @Test
+    void aFollowerThatMissesItsRemovalStopsFollowingTheLeader() {
+        long leader = startIdle();
+        NodeId removed = NodeId.of(other(leader));
+        hosts.lost = (group, message) -> group.value() == 1 && message.to().equals(removed);
+        change(leader, new MembershipStep.Remove(removed));
+        hosts.pass(10_000);
+
+        hosts.lost = (group, message) -> false;
+        hosts.pass(5_000);
+
+        assertThat(hosts.node(removed.value(), 1).status().removed()).isTrue();
+        hosts.stop(removed.value(), 1);
+        assertBecomesIdle();
+    }
+
+    @Test
     void aMemberCatchesUpIfItsNodeStartsLateOnARunningHost() {
         long leader = startIdle();
         hosts.start(4, GROUPS + 1);
