@@ -147,9 +147,12 @@ final class SimHost {
                 .segmentBytes((int) chance.between(32 << 10, 96 << 10));
     }
 
-    /** Rarely adds empty groups to a new log. They never run. */
+    /**
+     * Rarely adds empty groups to a new log. They never run. Such a log may have only two complete tables, of which one
+     * must survive, so it is never damaged.
+     */
     private void addCrowd(SharedLog log) throws IOException {
-        if (log.groups().isEmpty() && chance.chance(0.01)) {
+        if (world.plan().decay().isNone() && log.groups().isEmpty() && chance.chance(0.015)) {
             world.stats().host(HostEvent.CROWDED_LOG, 1);
             for (int number = 0; number < CROWD; number++) {
                 GroupId group = new GroupId(FIRST_OF_CROWD + number);
