@@ -94,10 +94,10 @@ final class ClientConnection extends Connection {
         boolean expected =
                 switch (type) {
                     case WELCOME, REFUSAL -> welcome == null;
-                    case PING, RESULT, SESSION, FAILURE -> welcome != null;
-                    case VIEW -> welcome != null && !client.forHosts();
-                    case GROUP_VIEW, GROUP_LEFT -> welcome != null && client.forHosts();
-                    case HELLO, COMMAND, QUERY, SELECT, WATCH -> false;
+                    case PING, RESULT, FAILURE -> welcome != null;
+                    case VIEW, SESSION -> welcome != null && !client.forHosts();
+                    case GROUP_VIEW, GROUP_LEFT, GROUP_SESSION -> welcome != null && client.forHosts();
+                    case HELLO, COMMAND, GROUP_COMMAND, QUERY, SELECT, WATCH -> false;
                 };
         if (!expected) {
             throw new ProtocolException("it sent an unexpected frame " + type);

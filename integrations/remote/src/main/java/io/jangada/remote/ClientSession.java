@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Submits the commands of a client to a {@link Session}, which repeats them. It opens a session for the first command,
  * and another one after an expiry. Runs on the thread of the client.
  */
-final class ClientSession implements Proposer<FrameBody>, SessionClock {
+final class ClientSession implements SessionClock {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final FrameBody.Failure NO_REPLY = new FrameBody.Failure(
             FailureKind.UNAVAILABLE, "Check that a majority of the members runs, or raise the timeout");
@@ -33,6 +34,7 @@ final class ClientSession implements Proposer<FrameBody>, SessionClock {
     private final Map<Call, Future<?>> waiting = new LinkedHashMap<>();
 
     private @Nullable Session<FrameBody> session;
+    private SessionProposer proposer = new SessionProposer();
     private FrameBody.Failure lastFailure = NO_REPLY;
     private boolean opening;
     private boolean closed;
@@ -80,7 +82,8 @@ final class ClientSession implements Proposer<FrameBody>, SessionClock {
             return;
         }
         opening = true;
-        Session.open(this, client.options(), this).whenComplete((opened, failure) -> opened(opened));
+        proposer = new SessionProposer();
+        Session.open(proposer, client.options(), this).whenComplete((opened, failure) -> opened(opened));
     }
 
     private void opened(@Nullable Session<FrameBody> opened) {
@@ -96,33 +99,48 @@ final class ClientSession implements Proposer<FrameBody>, SessionClock {
         calls.forEach(this::submit);
     }
 
-    @Override
-    public CompletableFuture<SessionReply<FrameBody>> propose(byte[] command) {
-        return propose(command, client.options().attemptTimeout());
-    }
+    /** Sends the commands of one session. On hosts, each has the identity of the group that has opened the session. */
+    private final class SessionProposer implements Proposer<FrameBody> {
+        private OptionalLong identity = OptionalLong.empty();
 
-    @Override
-    public CompletableFuture<SessionReply<FrameBody>> propose(byte[] command, Duration timeout) {
-        return closed ? CompletableFuture.failedFuture(RemoteClient.closedException()) : send(command, timeout);
-    }
+        @Override
+        public CompletableFuture<SessionReply<FrameBody>> propose(byte[] command) {
+            return propose(command, client.options().attemptTimeout());
+        }
 
-    private CompletableFuture<SessionReply<FrameBody>> send(byte[] command, Duration timeout) {
-        // The node times out first, so that it can report that the command had no effect.
-        int nodeMillis = (int) Math.max(1, timeout.toMillis() * 9 / 10);
-        CompletableFuture<SessionReply<FrameBody>> answer = new CompletableFuture<>();
-        router.request(new FrameBody.Command(nodeMillis, new Payload(command)), timeout.toNanos(), reply -> {
-            if (reply instanceof FrameBody.Failure failure && failure.kind() != FailureKind.NO_RESULT) {
-                lastFailure = failure;
-                answer.completeExceptionally(failure.kind().toException(failure.reason()));
-            } else {
-                lastFailure = NO_REPLY;
-                answer.complete(
-                        reply instanceof FrameBody.SessionStatus status
-                                ? status.reply()
-                                : new SessionReply.Done<>(reply, false));
+        @Override
+        public CompletableFuture<SessionReply<FrameBody>> propose(byte[] command, Duration timeout) {
+            return closed ? CompletableFuture.failedFuture(RemoteClient.closedException()) : send(command, timeout);
+        }
+
+        CompletableFuture<SessionReply<FrameBody>> send(byte[] command, Duration timeout) {
+            // The node times out first, so that it can report that the command had no effect.
+            int nodeMillis = (int) Math.max(1, timeout.toMillis() * 9 / 10);
+            FrameBody.Command plain = new FrameBody.Command(nodeMillis, new Payload(command));
+            FrameBody request = client.forHosts() ? new FrameBody.GroupCommand(identity.orElse(0), plain) : plain;
+            CompletableFuture<SessionReply<FrameBody>> answer = new CompletableFuture<>();
+            router.request(request, timeout.toNanos(), reply -> {
+                if (reply instanceof FrameBody.Failure failure && failure.kind() != FailureKind.NO_RESULT) {
+                    lastFailure = failure;
+                    answer.completeExceptionally(failure.kind().toException(failure.reason()));
+                } else {
+                    lastFailure = NO_REPLY;
+                    answer.complete(accept(reply));
+                }
+            });
+            return answer;
+        }
+
+        private SessionReply<FrameBody> accept(FrameBody reply) {
+            if (reply instanceof FrameBody.GroupSession bound) {
+                // The first reply opens the session.
+                identity = OptionalLong.of(identity.orElse(bound.identity()));
+                return bound.status().reply();
             }
-        });
-        return answer;
+            return reply instanceof FrameBody.SessionStatus status
+                    ? status.reply()
+                    : new SessionReply.Done<>(reply, false);
+        }
     }
 
     @Override
@@ -150,6 +168,6 @@ final class ClientSession implements Proposer<FrameBody>, SessionClock {
         closed = true;
         return session == null || session.isOver()
                 ? CompletableFuture.completedFuture(null)
-                : send(SessionCommand.close(session.id(), System.currentTimeMillis()), CLOSE_TIMEOUT);
+                : proposer.send(SessionCommand.close(session.id(), System.currentTimeMillis()), CLOSE_TIMEOUT);
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.RaftException;
+import io.jangada.core.RaftStatus;
 import io.jangada.remote.wire.FailureKind;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
@@ -25,14 +26,59 @@ record NodeRequests<R>(
     private static final int LONGEST_ATTEMPT_MILLIS = 60_000;
 
     CompletableFuture<FrameBody> propose(FrameBody.Command request) throws ProtocolException {
-        byte[] command = request.payload().bytes();
+        decode(request);
+        return submit(request);
+    }
+
+    /**
+     * Proposes a command only if its session belongs to the group of this node. A group that is founded again with the
+     * same id repeats the ids of sessions, so the command could get the stored result of another client.
+     */
+    CompletableFuture<FrameBody> propose(FrameBody.GroupCommand request) throws ProtocolException {
+        SessionCommand command = decode(request.command());
+        RaftStatus status = node.status().raft();
+        long identity = status.currentMembership().identity();
+        if (command instanceof SessionCommand.Open || identity == request.identity()) {
+            return submit(request.command()).thenApply(this::withIdentity);
+        }
+        if (identity == 0 && !status.leads()) {
+            return CompletableFuture.completedFuture(new FrameBody.Failure(
+                    FailureKind.UNAVAILABLE, "The node has not received the identity of its group yet. Try again"));
+        }
+        return CompletableFuture.completedFuture(
+                withIdentity(new FrameBody.SessionStatus(new SessionReply.Expired<>(sessionOf(command)))));
+    }
+
+    private FrameBody withIdentity(FrameBody reply) {
+        return reply instanceof FrameBody.SessionStatus session
+                ? new FrameBody.GroupSession(
+                        node.status().raft().currentMembership().identity(), session)
+                : reply;
+    }
+
+    private static long sessionOf(SessionCommand command) {
+        if (command instanceof SessionCommand.Execute execute) {
+            return execute.sessionId();
+        }
+        return command instanceof SessionCommand.KeepAlive keepAlive
+                ? keepAlive.sessionId()
+                : ((SessionCommand.Close) command).sessionId();
+    }
+
+    private static SessionCommand decode(FrameBody.Command request) throws ProtocolException {
         try {
-            if (SessionCommand.decode(command) instanceof SessionCommand.SetLimits) {
+            SessionCommand command = SessionCommand.decode(request.payload().bytes());
+            if (command instanceof SessionCommand.SetLimits) {
                 throw new ProtocolException("it tried to change the limits of sessions, which only members may do");
             }
+            return command;
         } catch (SessionFormatException e) {
             throw new ProtocolException("it sent an invalid command: " + e.getMessage());
         }
+    }
+
+    private CompletableFuture<FrameBody> submit(FrameBody.Command request) {
+        byte[] command = request.payload().bytes();
         // A client whose clock is ahead would expire the sessions of all others.
         SessionCommand.setClock(command, System.currentTimeMillis());
         return node.propose(command, Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS)))

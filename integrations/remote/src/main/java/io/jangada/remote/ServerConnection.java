@@ -64,13 +64,17 @@ final class ServerConnection extends Connection {
                     case HELLO -> version == 0;
                     case PING -> version != 0;
                     case SELECT, WATCH -> version == FrameType.HOST_VERSION;
-                    case COMMAND, QUERY -> selected != null;
-                    case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT -> false;
+                    case COMMAND -> version == FrameType.GROUP_VERSION;
+                    case GROUP_COMMAND -> version == FrameType.HOST_VERSION && selected != null;
+                    case QUERY -> selected != null;
+                    case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT, GROUP_SESSION ->
+                        false;
                 };
         if (!expected) {
             throw new ProtocolException("it sent an unexpected frame " + type);
         }
-        return (type != FrameType.COMMAND && type != FrameType.QUERY) || admitRequest(type, request, bodyBytes);
+        boolean isRequest = type == FrameType.COMMAND || type == FrameType.GROUP_COMMAND || type == FrameType.QUERY;
+        return !isRequest || admitRequest(type, request, bodyBytes);
     }
 
     private boolean admitRequest(FrameType type, long request, int bodyBytes) {
@@ -99,6 +103,8 @@ final class ServerConnection extends Connection {
     void handle(long request, FrameBody message) throws ProtocolException {
         if (message instanceof FrameBody.Command command) {
             // If the result does not fit into memory, the command has still taken effect. A retry gets its result.
+            replyLater(request, requireNonNull(arrivingFor).requests.propose(command), FailureKind.UNKNOWN);
+        } else if (message instanceof FrameBody.GroupCommand command) {
             replyLater(request, requireNonNull(arrivingFor).requests.propose(command), FailureKind.UNKNOWN);
         } else if (message instanceof FrameBody.Select select) {
             selected = select.group();

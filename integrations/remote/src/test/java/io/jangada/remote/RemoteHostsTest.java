@@ -17,7 +17,12 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.ReadLevel;
 import io.jangada.api.error.NodeClosedException;
+import io.jangada.api.error.RaftException;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.RoleName;
 import io.jangada.remote.wire.FrameBody;
 import io.jangada.remote.wire.Payload;
 import io.jangada.session.ResultCodec;
@@ -28,6 +33,7 @@ import java.io.IOException;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +60,7 @@ class RemoteHostsTest {
         final List<Consumer<NodeStatus>> listeners = new CopyOnWriteArrayList<>();
         final Semaphore arrivedReads = new Semaphore(0);
         volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+        volatile boolean empty;
         private final RaftNode<SessionReply<String>> real =
                 group.cluster.leader().raft();
         private volatile NodeStatus.Health health = NodeStatus.Health.RUNNING;
@@ -70,7 +77,13 @@ class RemoteHostsTest {
 
         @Override
         public NodeStatus status() {
-            return new NodeStatus(health, real.status().raft(), 1, null);
+            RaftStatus raft = real.status().raft();
+            if (empty) {
+                MembershipAt none = new MembershipAt(0, Membership.NONE);
+                raft = new RaftStatus(
+                        raft.self(), RoleName.FOLLOWER, raft.term(), raft.leader(), 1, 0, 0, 0, 0, none, raft.damage());
+            }
+            return new NodeStatus(health, raft, 1, null);
         }
 
         @Override
@@ -147,6 +160,51 @@ class RemoteHostsTest {
         serve(first, SEVEN, "first again");
         assertThat(read(client, "")).isEqualTo("first again");
         assertThat(client.propose(bytes("b")).join()).isEqualTo("2");
+    }
+
+    @Test
+    void aSessionOfADeletedGroupNeverActsAsASessionOfTheNewOne() throws Exception {
+        RemoteServer first = host();
+        RemoteServer second = host();
+        Replica deleted = serve(first, SEVEN, "deleted");
+        RemoteClient<String> writing = clientOfSeven(first, second);
+        RemoteClient<String> closing = clientOfSeven(first, second);
+        writing.propose(bytes("a")).join();
+        closing.propose(bytes("b")).join();
+        deleted.close();
+
+        // The same sequence of entries gives the new sessions the ids of the old ones.
+        ServedGroup founded = group.own(new ServedGroup(1));
+        second.serve(SEVEN, founded.cluster.leader().raft(), ResultCodec.TEXT, query -> bytes("new"));
+        RemoteClient<String> one = clientOfSeven(second);
+        one.propose(bytes("c")).join();
+        clientOfSeven(second).propose(bytes("d")).join();
+        assertThat(one.propose(bytes("e")).join()).isEqualTo("3");
+
+        assertThat(read(writing, "")).isEqualTo("new");
+        assertThat(writing.propose(bytes("f")).join()).isEqualTo("4");
+        assertThat(read(closing, "")).isEqualTo("new");
+        closing.close();
+        founded.cluster.verify(machine -> assertThat(machine.sessionCount()).isEqualTo(3));
+    }
+
+    @Test
+    void aReplicaWithoutTheIdentityOfItsGroupRejectsCommandsAndKeepsTheSession() throws Exception {
+        RemoteServer host = host();
+        Replica replica = serve(host, SEVEN, "");
+        RemoteClient<String> client = clientOfSeven(host);
+        client.propose(bytes("a")).join();
+        replica.empty = true;
+        assertThat(failure(client.propose(bytes("b"), Duration.ofMillis(300)))).isInstanceOf(RaftException.class);
+        replica.empty = false;
+        assertThat(client.propose(bytes("c")).join()).isIn("2", "3");
+        group.cluster.verify(machine -> assertThat(machine.sessionCount()).isOne());
+    }
+
+    private RemoteClient<String> clientOfSeven(RemoteServer... hosts) throws IOException {
+        InetSocketAddress[] addresses =
+                Stream.of(hosts).map(RemoteServer::address).toArray(InetSocketAddress[]::new);
+        return group.own(clientOf(addresses).connectToHosts()).group(SEVEN);
     }
 
     @Test

@@ -232,9 +232,9 @@ public final class Session<R> implements AutoCloseable {
 
     /** Ends this session, because the group does not have it. */
     private SessionExpiredException expired(boolean mayHaveEffect) {
-        String why =
-                "Session " + id + " has expired: no command arrived from it for its time to live. Read whether commands"
-                        + " without a reply took effect, then open another session";
+        String why = "Session " + id + " has expired: no command arrived from it for its time to live, or its group was"
+                + " founded again. Read whether commands without a reply took effect, then open another"
+                + " session";
         endWith(why);
         return new SessionExpiredException(why, !mayHaveEffect);
     }

@@ -36,20 +36,30 @@ final class BodyDecoder {
         return switch (type) {
             case HELLO -> new FrameBody.Hello(unsigned(in), unsigned(in), text(in));
             case PING -> new FrameBody.Ping();
-            case COMMAND -> new FrameBody.Command((int) positive("timeout", in.getInt()), rest(in));
+            case COMMAND -> command(in);
             case QUERY -> new FrameBody.Query(level(in.get(), in.getLong()), rest(in));
             case WELCOME ->
                 new FrameBody.Welcome(unsigned(in), new NodeId(in.getLong()), (int) positive("timeout", in.getInt()));
             case REFUSAL -> new FrameBody.Refusal(text(in));
             case VIEW -> view(in);
             case RESULT -> new FrameBody.Result(rest(in));
-            case SESSION -> new FrameBody.SessionStatus(session(in.get(), in.getLong(), in.getLong()));
+            case SESSION -> status(in);
             case FAILURE -> new FrameBody.Failure(FailureKind.ofCode(in.get()), text(in));
             case SELECT -> new FrameBody.Select(new GroupId(in.getLong()));
             case WATCH -> new FrameBody.Watch(new GroupId(in.getLong()));
             case GROUP_VIEW -> new FrameBody.GroupView(new GroupId(in.getLong()), new NodeId(in.getLong()), view(in));
             case GROUP_LEFT -> new FrameBody.GroupLeft(new GroupId(in.getLong()));
+            case GROUP_COMMAND -> new FrameBody.GroupCommand(in.getLong(), command(in));
+            case GROUP_SESSION -> new FrameBody.GroupSession(in.getLong(), status(in));
         };
+    }
+
+    private static FrameBody.Command command(ByteBuffer in) throws ProtocolException {
+        return new FrameBody.Command((int) positive("timeout", in.getInt()), rest(in));
+    }
+
+    private static FrameBody.SessionStatus status(ByteBuffer in) throws ProtocolException {
+        return new FrameBody.SessionStatus(session(in.get(), in.getLong(), in.getLong()));
     }
 
     private static FrameBody.View view(ByteBuffer in) throws ProtocolException {

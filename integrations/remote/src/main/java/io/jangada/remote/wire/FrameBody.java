@@ -47,6 +47,12 @@ public sealed interface FrameBody {
     /** Reports that a host has stopped a group. */
     record GroupLeft(GroupId group) implements FrameBody {}
 
+    /** A command of a session that belongs to the group with this identity. */
+    record GroupCommand(long identity, Command command) implements FrameBody {}
+
+    /** The state of a session, and the identity of the group that has it. */
+    record GroupSession(long identity, SessionStatus status) implements FrameBody {}
+
     /** The result of a command or query. */
     record Result(Payload payload) implements FrameBody {}
 

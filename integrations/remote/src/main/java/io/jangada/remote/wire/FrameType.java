@@ -11,8 +11,8 @@ import java.net.ProtocolException;
  * length of the body (4), body. Numbers are big endian. A text is its length (2) and UTF-8. The client waits for
  * {@link #WELCOME} before it sends requests. Each request gets one reply, in any order.
  *
- * <p>The header, {@link #HELLO} and {@link #REFUSAL} are the same in all versions. Version 2 replaces {@link #VIEW} by
- * the frames from {@link #SELECT} on, and its {@link #WELCOME} has the node 0.
+ * <p>The header, {@link #HELLO} and {@link #REFUSAL} are the same in all versions. Version 2 replaces {@link #VIEW},
+ * {@link #COMMAND} and {@link #SESSION} by the frames from {@link #SELECT} on, and its {@link #WELCOME} has the node 0.
  */
 public enum FrameType {
     /** The first frame of a client: lowest version (1), highest version (1), name of the group (text). */
@@ -42,7 +42,14 @@ public enum FrameType {
     /** Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. */
     GROUP_VIEW(13),
     /** A watched group (8) has stopped on this host. This ends the watch. */
-    GROUP_LEFT(14);
+    GROUP_LEFT(14),
+    /**
+     * A request: identity of the group that has opened the session (8; ignored when a session opens), then the body of
+     * a {@link #COMMAND}. For a group with another identity, the session has expired.
+     */
+    GROUP_COMMAND(15),
+    /** A reply: identity of the group, or 0 if it has none yet (8), then the body of a {@link #SESSION}. */
+    GROUP_SESSION(16);
 
     /** The version of a connection for one group. */
     public static final int GROUP_VERSION = 1;
@@ -64,6 +71,7 @@ public enum FrameType {
     public int payloadBytes(int bodyBytes) {
         return switch (this) {
             case COMMAND -> bodyBytes - Integer.BYTES - SessionCommand.EXECUTE_HEADER_BYTES;
+            case GROUP_COMMAND -> COMMAND.payloadBytes(bodyBytes - Long.BYTES);
             case QUERY -> bodyBytes - 1 - Long.BYTES;
             case RESULT -> bodyBytes;
             default -> 0;
@@ -73,7 +81,7 @@ public enum FrameType {
     /** Returns the limit of the protocol. Each side also has its own limit for payloads. */
     int maxBodyBytes() {
         return switch (this) {
-            case COMMAND, QUERY, RESULT -> Integer.MAX_VALUE;
+            case COMMAND, GROUP_COMMAND, QUERY, RESULT -> Integer.MAX_VALUE;
             case VIEW, GROUP_VIEW -> 256 << 10;
             default -> 4 << 10;
         };

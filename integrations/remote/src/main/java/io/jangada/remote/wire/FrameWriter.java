@@ -33,6 +33,9 @@ public final class FrameWriter {
         if (message instanceof FrameBody.Command command) {
             out.writeInt(command.timeoutMillis()).writeBytes(command.payload().bytes());
             return FrameType.COMMAND;
+        } else if (message instanceof FrameBody.GroupCommand bound) {
+            body(out.writeLong(bound.identity()), bound.command());
+            return FrameType.GROUP_COMMAND;
         } else if (message instanceof FrameBody.Result result) {
             out.writeBytes(result.payload().bytes());
             return FrameType.RESULT;
@@ -46,6 +49,9 @@ public final class FrameWriter {
         } else if (message instanceof FrameBody.SessionStatus status) {
             session(out, status.reply());
             return FrameType.SESSION;
+        } else if (message instanceof FrameBody.GroupSession bound) {
+            body(out.writeLong(bound.identity()), bound.status());
+            return FrameType.GROUP_SESSION;
         } else if (message instanceof FrameBody.Failure failure) {
             text(out.writeByte(failure.kind().code), failure.reason());
             return FrameType.FAILURE;

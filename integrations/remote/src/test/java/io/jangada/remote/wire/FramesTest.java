@@ -53,7 +53,11 @@ class FramesTest {
                     new FrameBody.GroupView(
                             new GroupId(9), NodeId.of(3), new FrameBody.View(1, NodeId.of(2), List.of("g:1"))),
                     "0d 0000000000000009 0000000000000003 0000000000000001 0000000000000002 01 0003673a31"),
-            Map.entry(new FrameBody.GroupLeft(new GroupId(9)), "0e 0000000000000009"));
+            Map.entry(new FrameBody.GroupLeft(new GroupId(9)), "0e 0000000000000009"),
+            Map.entry(new FrameBody.GroupCommand(9, new FrameBody.Command(5, AB)), "0f 0000000000000009 00000005 ab"),
+            Map.entry(
+                    new FrameBody.GroupSession(9, new FrameBody.SessionStatus(new SessionReply.Opened<>(1, 2))),
+                    "10 0000000000000009 00 0000000000000001 0000000000000002"));
 
     private static FrameBody session(SessionReply<FrameBody> reply) {
         return new FrameBody.SessionStatus(reply);

@@ -112,7 +112,8 @@ final class RemoteTarget implements FuzzTarget {
                 new FrameBody.Hello(2, 2, "hosts"),
                 new FrameBody.Watch(group),
                 new FrameBody.Select(group),
-                command(SessionCommand.open(1)),
+                new FrameBody.GroupCommand(9, new FrameBody.Command(1_000, new Payload(SessionCommand.open(1)))),
+                new FrameBody.GroupSession(9, new FrameBody.SessionStatus(new SessionReply.Opened<>(1, 1_000))),
                 new FrameBody.GroupView(group, Samples.ONE, new FrameBody.View(2, Samples.TWO, List.of("a:1"))),
                 new FrameBody.GroupLeft(group));
         Receiver receiver = new Receiver();
