@@ -1,6 +1,7 @@
 package io.jangada.examples;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MemberInfo;
@@ -22,7 +23,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -38,7 +42,7 @@ public final class ShardedStore {
     private static final int SHARDS = 8;
     private static final int COUNTERS = 32;
     private static final int COMMANDS_AROUND_MOVE = 1_000;
-    private static final int MOVE_ATTEMPTS = 10;
+    private static final long MOVE_PAUSE_MILLIS = 200;
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(1);
 
     private final List<ShardHost> hosts;
@@ -151,7 +155,7 @@ public final class ShardedStore {
     }
 
     /** Moves the replica that leads a shard, which is the hardest case for clients, and describes the move. */
-    private String moveLeader(GroupId shard) throws IOException {
+    private String moveLeader(GroupId shard) throws IOException, InterruptedException {
         NodeId leader = clients.group(shard).leader();
         // During an election, any voter will do.
         ShardHost from = hosts.stream()
@@ -172,11 +176,12 @@ public final class ShardedStore {
     }
 
     /** Moves one replica. The shard has three voters until the new replica has caught up. */
-    private static void move(GroupId shard, ShardHost from, ShardHost to, RaftNode<?> stayingMember)
-            throws IOException {
+    static void move(GroupId shard, ShardHost from, ShardHost to, RaftNode<?> stayingMember)
+            throws IOException, InterruptedException {
         to.join(shard);
         MembershipStep replace = new MembershipStep.Replace(to.id, MemberInfo.at(to.address), from.id);
-        for (int attempt = 1; !hasLeft(from.id, stayingMember); attempt++) {
+        long deadline = System.nanoTime() + MOVE_TIMEOUT.toNanos();
+        while (!hasLeft(from.id, stayingMember)) {
             try {
                 stayingMember
                         .changeMembership(MembershipChange.of(replace), MOVE_TIMEOUT)
@@ -184,12 +189,27 @@ public final class ShardedStore {
                 break;
             } catch (CompletionException e) {
                 // After a change of the leader, only the membership shows whether the step has taken effect.
-                if (attempt == MOVE_ATTEMPTS) {
+                // If it has, the leader rejects each repetition at once while the new replica catches up.
+                if (System.nanoTime() - deadline >= 0) {
                     throw e;
                 }
+                awaitChange(stayingMember);
             }
         }
         from.remove(shard);
+    }
+
+    /** Waits until the status of the node changes. The wait is limited, because a rejection can end without that. */
+    private static void awaitChange(RaftNode<?> node) throws InterruptedException {
+        // The first call of the listener has the current status.
+        CountDownLatch calls = new CountDownLatch(2);
+        Consumer<NodeStatus> listener = status -> calls.countDown();
+        node.onStatusChange(listener);
+        try {
+            calls.await(MOVE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        } finally {
+            node.removeStatusListener(listener);
+        }
     }
 
     /** Returns whether a committed membership lacks the member. Only then may its replica be deleted. */

@@ -3,10 +3,22 @@ package io.jangada.examples;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.ForwardingNode;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.error.ChangeRefusedException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +39,41 @@ final class ShardedStoreTest {
         Matcher second = run(addresses, folder);
         assertThat(first.group(2)).isEqualTo("4");
         assertThat(second.group(2)).isEqualTo(first.group(1));
+    }
+
+    @Test
+    void aMoveWaitsForAStepThatTookEffectAfterAnUnknownOutcome(@TempDir Path folder) throws Exception {
+        List<String> addresses = FreeAddresses.take(3);
+        GroupId shard = new GroupId(1);
+        try (ShardHost staying = new ShardHost(NodeId.of(1), addresses.get(0), folder.resolve("1"));
+                ShardHost from = new ShardHost(NodeId.of(2), addresses.get(1), folder.resolve("2"));
+                ShardHost to = new ShardHost(NodeId.of(3), addresses.get(2), folder.resolve("3"))) {
+            Map<NodeId, String> members = Map.of(staying.id, staying.address, from.id, from.address);
+            staying.create(shard, members);
+            from.create(shard, members);
+            ShardedStore.move(shard, from, to, withSlowLearner(staying.node(shard)));
+            assertThat(from.shards()).isEmpty();
+            assertThat(staying.node(shard).status().raft().currentMembership().voters())
+                    .containsExactly(staying.id, to.id);
+        }
+    }
+
+    /** Returns a node on which no change succeeds, and on which the step finishes only after many repetitions. */
+    private static <R> RaftNode<R> withSlowLearner(RaftNode<R> real) {
+        return new ForwardingNode<>(real) {
+            private int calls;
+
+            @Override
+            public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
+                if (++calls > 15) {
+                    real.changeMembership(change, timeout);
+                }
+                return CompletableFuture.failedFuture(
+                        calls == 1
+                                ? new OutcomeUnknownException("The leader has changed")
+                                : new ChangeRefusedException(ChangeRefusal.NOTHING_TO_CHANGE));
+            }
+        };
     }
 
     private static Matcher run(List<String> addresses, Path folder) throws Exception {
