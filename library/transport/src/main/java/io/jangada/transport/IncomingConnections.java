@@ -13,9 +13,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -89,13 +86,7 @@ final class IncomingConnections {
     private SocketAddress resolved(InetSocketAddress address) throws IOException {
         SocketPath socket = SocketPath.of(address);
         if (socket != null) {
-            // Netty would delete the file.
-            String problem = Files.exists(Path.of(socket.path()), LinkOption.NOFOLLOW_LINKS)
-                    ? "the file exists"
-                    : context.threads().problemOfUnixSockets();
-            if (problem != null) {
-                throw cannotListen(address, problem, null);
-            }
+            requireFree(socket, address);
             return new DomainSocketAddress(socket.path());
         }
         if (!address.isUnresolved()) {
@@ -108,12 +99,32 @@ final class IncomingConnections {
         }
     }
 
+    /** Netty would delete any file at the path, also the socket of a running process. */
+    private void requireFree(SocketPath socket, InetSocketAddress address) throws BindException {
+        String unsupported = context.threads().problemOfUnixSockets();
+        if (unsupported != null) {
+            throw cannotListen(address, unsupported, null);
+        }
+        String occupied;
+        try {
+            occupied = socket.removeIfStale();
+        } catch (IOException e) {
+            throw cannotListen(address, "the existing file cannot be checked or removed (" + e + ")", e);
+        }
+        if (occupied != null) {
+            throw new BindException(failedToListen(address) + occupied + ", or choose another path");
+        }
+    }
+
+    private String failedToListen(InetSocketAddress wanted) {
+        return "cannot listen for peers on " + AddressText.of(wanted) + " (listen address of node "
+                + context.config().self() + "): ";
+    }
+
     private BindException cannotListen(InetSocketAddress wanted, String why, @Nullable Throwable cause) {
-        BindException failure =
-                new BindException("cannot listen for peers on " + AddressText.of(wanted) + " (listen address of node "
-                        + context.config().self() + "): " + why
-                        + "; choose another address or port of this machine, and change it in the peers of the other"
-                        + " nodes too");
+        BindException failure = new BindException(failedToListen(wanted) + why
+                + "; choose another address or port of this machine, and change it in the peers of the other"
+                + " nodes too");
         failure.initCause(cause);
         return failure;
     }

@@ -5,6 +5,7 @@ import static io.jangada.transport.Net.N2;
 import static io.jangada.transport.Net.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
@@ -13,15 +14,23 @@ import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +49,33 @@ class TcpTransportTest {
 
     private static Message heartbeat(NodeId from, NodeId to, long round) {
         return new HeartbeatRequest(from, to, 1, round, 0);
+    }
+
+    @Test
+    void aUnixSocketReplacesOnlyTheSocketOfAProcessThatHasEnded(@TempDir Path folder) throws Exception {
+        assumeTrue(NetThreads.epollAvailable());
+        Path file = folder.resolve("s");
+        UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(file);
+        TransportConfig config = Net.config(N1, Map.of(N1, new SocketPath(file.toString()).address()));
+
+        Files.writeString(file, "data");
+        assertThatThrownBy(() -> TcpTransport.start(config)).isInstanceOf(BindException.class);
+        assertThat(file).hasContent("data");
+        Files.delete(file);
+
+        try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            other.bind(socket);
+            assertThatThrownBy(() -> TcpTransport.start(config)).isInstanceOf(BindException.class);
+            SocketChannel.open(socket).close();
+        }
+
+        // The JDK leaves the file of a closed socket, as a killed process does.
+        assertThat(file).exists();
+        TcpTransport restarted = TcpTransport.start(config);
+        try (restarted) {
+            SocketChannel.open(socket).close();
+            assertThatThrownBy(() -> TcpTransport.start(config)).hasMessageContaining("the socket is in use");
+        }
     }
 
     @ParameterizedTest

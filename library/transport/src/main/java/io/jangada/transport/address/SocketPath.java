@@ -1,6 +1,14 @@
 package io.jangada.transport.address;
 
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record SocketPath(String path) {
     private static final String SCHEME = "unix://";
+
+    /** S_IFMT and S_IFSOCK of POSIX. */
+    private static final int FILE_TYPE_MASK = 0xF000;
+
+    private static final int SOCKET_TYPE = 0xC000;
 
     /** Returns the socket in the text, or null if the text is another kind of address. */
     public static @Nullable SocketPath parse(String text) {
@@ -40,6 +53,38 @@ public record SocketPath(String path) {
     /** Returns the address that stands for this socket. */
     public InetSocketAddress address() {
         return InetSocketAddress.createUnresolved(toString(), 0);
+    }
+
+    /**
+     * Removes the file if it is a socket on which no process listens. A killed process leaves such a file.
+     *
+     * @return why the path is still occupied and how to free it, without a final period; null if the path is free
+     * @throws IOException if the file cannot be examined or removed
+     */
+    public @Nullable String removeIfStale() throws IOException {
+        Path file = Path.of(path);
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return null;
+        }
+        if (((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE_MASK) != SOCKET_TYPE) {
+            return "a file with this name exists. Remove it";
+        }
+        if (isListening(file)) {
+            return "the socket is in use. Stop its process";
+        }
+        Files.deleteIfExists(file);
+        return null;
+    }
+
+    private static boolean isListening(Path file) throws IOException {
+        try (SocketChannel client = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            // A blocking call would wait for a process that accepts no connections.
+            client.configureBlocking(false);
+            client.connect(UnixDomainSocketAddress.of(file));
+            return true;
+        } catch (ConnectException e) {
+            return false;
+        }
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.jangada.server.net;
 
 import io.jangada.server.config.HttpUrl;
+import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,11 +13,8 @@ import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -27,11 +24,6 @@ import java.util.Optional;
 public final class PortCheck {
     /** On most systems, only privileged processes may use lower ports. */
     private static final int FIRST_FREE_PORT = 1024;
-
-    /** S_IFMT and S_IFSOCK of POSIX. */
-    private static final int FILE_TYPE_MASK = 0xF000;
-
-    private static final int SOCKET_TYPE = 0xC000;
 
     private PortCheck() {}
 
@@ -57,37 +49,19 @@ public final class PortCheck {
     /** Also removes the socket file of a server that was killed. */
     private static Optional<String> problemOfSocket(String name, String option) {
         try {
-            UnixDomainSocketAddress address = UnixDomainSocketAddress.of(name);
-            Path file = address.getPath();
-            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-                if (((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE_MASK)
-                        != SOCKET_TYPE) {
-                    return Optional.of(
-                            "a file with this name exists. Remove it, or choose another path with " + option);
-                }
-                if (isListening(address)) {
-                    return Optional.of("the socket is in use. Stop its process, or choose another path with " + option);
-                }
-                Files.delete(file);
+            String occupied = new SocketPath(name).removeIfStale();
+            if (occupied != null) {
+                return Optional.of(occupied + ", or choose another path with " + option);
             }
+            UnixDomainSocketAddress address = UnixDomainSocketAddress.of(name);
             try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
                 socket.bind(address);
             }
-            Files.delete(file);
+            Files.delete(address.getPath());
             return Optional.empty();
         } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
             return Optional.of(
                     e.getMessage() + ". Set a path of at most 100 bytes in a writable folder with " + option);
-        }
-    }
-
-    private static boolean isListening(UnixDomainSocketAddress address) throws IOException {
-        try (SocketChannel client = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            client.configureBlocking(false);
-            client.connect(address);
-            return true;
-        } catch (ConnectException e) {
-            return false;
         }
     }
 
