@@ -13,7 +13,6 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SharedLog;
 import io.jangada.storage.disk.MemoryDisk;
-import io.jangada.storage.file.FileNames;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SharedLogReclaimTest {
     private static final HardState VOTE = new HardState(1, NodeId.of(2));
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final String FIRST_SEGMENT = FileNames.segment(1);
+    private static final String FIRST_SEGMENT = "0000000000000001.log";
 
     private static WriteBatch command(long index, int bytes) {
         byte[] payload = Arrays.copyOf(("entry " + index + ".").getBytes(StandardCharsets.US_ASCII), bytes);
@@ -124,9 +123,9 @@ class SharedLogReclaimTest {
         assertThat(run.segments()).contains(FIRST_SEGMENT);
 
         run.disk.replace(FIRST_SEGMENT, content);
-        run.disk.setFaults((operation, number, file) -> assertThat(file).isNotEqualTo(FileNames.spare(1)));
+        run.disk.setFaults((operation, number, file) -> assertThat(file).isNotEqualTo("0000000000000001.spare"));
         assertThat(run.reclaim(MINUTE)).isTrue();
-        assertThat(run.disk.list()).doesNotContain(FIRST_SEGMENT, FileNames.spare(1));
+        assertThat(run.disk.list()).doesNotContain(FIRST_SEGMENT, "0000000000000001.spare");
         requireIntactAfterCrash(run);
     }
 

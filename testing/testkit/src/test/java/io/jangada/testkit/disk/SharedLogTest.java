@@ -21,7 +21,6 @@ import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogView;
 import io.jangada.storage.disk.MemoryDisk;
-import io.jangada.storage.file.FileNames;
 import io.jangada.testkit.conformance.ConformanceSuite;
 import io.jangada.testkit.conformance.StoreFixture;
 import java.io.IOException;
@@ -298,7 +297,7 @@ class SharedLogTest {
             log.writeCheckpoint(6);
             log.sync();
         }
-        String segment = FileNames.segment(1);
+        String segment = "0000000000000001.log";
         disk.decay()
                 .flipBit(
                         segment,
