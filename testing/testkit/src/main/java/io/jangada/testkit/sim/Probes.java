@@ -1,5 +1,7 @@
 package io.jangada.testkit.sim;
 
+import org.jspecify.annotations.Nullable;
+
 import io.jangada.core.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
@@ -7,10 +9,13 @@ import java.util.Map;
 
 /** Checks that nodes execute new commands. Each phase at the end of a simulation has its own instance. */
 final class Probes {
+    /** A command, and the run of the node that got it. */
+    private record Probe(SimClients.Request request, @Nullable SimProcess process) {}
+
     private final SimWorld world;
     private final SimClients clients;
     private final long committedBefore;
-    private final Map<NodeId, SimClients.Request> probes = new HashMap<>();
+    private final Map<NodeId, Probe> probes = new HashMap<>();
 
     Probes(SimWorld world, SimClients clients) {
         this.world = world;
@@ -34,11 +39,13 @@ final class Probes {
         if (world.plan().has(Activity.NO_FORWARDING) && !node.leads()) {
             return node.stateMachine().lastIndex() > committedBefore;
         }
-        SimClients.Request probe = probes.get(node.id());
-        if (probe == null || (probe.isDone() && !probe.isOk())) {
-            probe = clients.probe(node);
+        Probe probe = probes.get(node.id());
+        // A sync that failed before the healing can still stop a host, and its open commands never end.
+        boolean over = probe != null && (probe.request().isDone() || probe.process() != node.process());
+        if (probe == null || (over && !probe.request().isOk())) {
+            probe = new Probe(clients.probe(node), node.process());
             probes.put(node.id(), probe);
         }
-        return probe.isOk();
+        return probe.request().isOk();
     }
 }

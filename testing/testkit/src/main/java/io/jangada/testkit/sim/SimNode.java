@@ -374,6 +374,12 @@ final class SimNode {
         }
     }
 
+    /** Returns the current run of this node; null while it is down. */
+    @Nullable
+    SimProcess process() {
+        return process;
+    }
+
     /** A failed write or sync stops a node. Its administrator frees space and starts it at once. */
     void restartAfterDiskFailure(@Nullable Throwable failure) {
         if (NodeDisk.mentions(failure, SimFolders.FAILED_SYNC)) {
