@@ -35,7 +35,7 @@ final class NodeSettings {
     /** Returns the defaults on a host, where each group keeps less of its log in memory and on disk. */
     static NodeSettings forManyGroups() {
         NodeSettings settings = new NodeSettings();
-        settings.limits = Limits.DEFAULT.withMaxTailBytes(256 << 10);
+        settings.limits = Limits.DEFAULT.withMaxTailBytes(4 << 20);
         settings.snapshotPolicy = new SnapshotPolicy(10_000, 4 << 20);
         settings.snapshotLimits = SnapshotLimits.DEFAULT.withTrailingEntries(1_000);
         return settings;

@@ -238,6 +238,16 @@ public final class Raft {
     }
 
     /**
+     * Returns whether this node leads, and needs its own heartbeats only to detect lost messages. The caller may then
+     * delay {@link Event.Tick} by less than an election timeout.
+     *
+     * @param inContact as for {@link #checkIdle}
+     */
+    public boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
+        return roles.isSteady(inContact, nowNanos);
+    }
+
+    /**
      * Sets the nodes whose hosts want no leadership. A leader does not choose them as its successor, whatever their
      * priority is, and this node stands for election last if it is one of them. Safety does not depend on the set.
      *

@@ -42,22 +42,45 @@ final class IdleCheck {
         for (PeerProgress peer : peers) {
             idle &= needsNothing(peer, inContact.test(peer.node()));
         }
-        return idle
-                && Quorum.isMajority(context.membership(), node -> node.equals(context.self()) || inContact.test(node));
+        return idle && hasMajority(inContact);
+    }
+
+    /** Returns whether a majority has contact, and each member either accepts entries or is unreachable. */
+    boolean isSteady(List<PeerProgress> peers, Predicate<NodeId> inContact) {
+        for (PeerProgress peer : peers) {
+            boolean steady = inContact.test(peer.node())
+                    ? peer.state() == PeerProgress.State.REPLICATE && keepsItsRole(peer.node())
+                    : isUnreachable(peer);
+            if (!steady) {
+                return false;
+            }
+        }
+        return hasMajority(inContact);
+    }
+
+    private boolean hasMajority(Predicate<NodeId> inContact) {
+        return Quorum.isMajority(context.membership(), node -> node.equals(context.self()) || inContact.test(node));
     }
 
     private boolean needsNothing(PeerProgress peer, boolean inContact) {
         NodeId node = peer.node();
-        Membership membership = context.membership();
         if (!inContact || peer.state() != PeerProgress.State.REPLICATE || peer.matchIndex() != lastIndex) {
             completeAtRound.remove(node);
-            return !inContact
-                    && membership.isMember(node)
-                    && peer.unheardForNanos() >= context.config.timing().electionTimeoutMaxNanos();
+            return !inContact && isUnreachable(peer);
         }
-        boolean shouldLead = membership.isVoter(node) && context.priorityOf(node) > context.priorityOf(context.self());
         return rounds.answeredRound(node) > completeAtRound.computeIfAbsent(node, key -> rounds.latestRound())
-                && !shouldLead
-                && !membership.promotions().containsKey(node);
+                && keepsItsRole(node);
+    }
+
+    private boolean isUnreachable(PeerProgress peer) {
+        return context.membership().isMember(peer.node())
+                && peer.unheardForNanos() >= context.config.timing().electionTimeoutMaxNanos();
+    }
+
+    /** Returns false for a member that should become the leader or a voter. */
+    private boolean keepsItsRole(NodeId node) {
+        Membership membership = context.membership();
+        boolean shouldLead = membership.isVoter(node) && context.priorityOf(node) > context.priorityOf(context.self());
+        return !shouldLead && !membership.promotions().containsKey(node);
     }
 }

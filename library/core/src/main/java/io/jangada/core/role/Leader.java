@@ -144,6 +144,11 @@ final class Leader extends ActiveRole {
                 && changes.pause();
     }
 
+    /** See {@link io.jangada.core.Raft#isSteady}. */
+    boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
+        return !transfer.blocksWork() && !changes.isOpen() && idle.isSteady(progress(nowNanos), inContact);
+    }
+
     @Override
     public void onTick(Event.Tick event) {
         boolean diskHangs = context.disk.hangs(context.now()) && !context.isOnlyVoter();

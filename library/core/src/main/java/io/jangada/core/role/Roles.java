@@ -213,6 +213,10 @@ public final class Roles {
         return context.disk.space().isAmple();
     }
 
+    public boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
+        return transitions.role() instanceof Leader leader && leader.isSteady(inContact, nowNanos);
+    }
+
     public boolean checkIdle(Predicate<NodeId> inContact, long nowNanos) {
         return transitions.role().checkIdle(inContact, nowNanos)
                 && !context.writes.isPending()

@@ -2,6 +2,7 @@ package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Timing;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -150,6 +151,10 @@ final class GroupContacts {
                     sender);
         }
         return !foreign;
+    }
+
+    Timing timing() {
+        return heartbeats.timing();
     }
 
     boolean has(NodeId member) {

@@ -33,6 +33,13 @@ final class HostedLoop extends LoopTimers {
     private final LoopMeter meter;
     private final ObjLongConsumer<NodeId> onContact = this::contact;
 
+    /**
+     * The delay of the ticks of a busy leader while the shared heartbeats keep its followers. Otherwise thousands of
+     * busy groups would use the processors only for their heartbeats. Leases outlast this time.
+     */
+    private final long steadyDelayNanos;
+
+    private boolean steady;
     private volatile boolean idle;
     /** True if the disk hangs or has too little space. */
     private volatile boolean diskUnfit;
@@ -61,6 +68,7 @@ final class HostedLoop extends LoopTimers {
         this.journal = journal;
         this.reports = reports;
         this.meter = meter;
+        this.steadyDelayNanos = contacts.timing().electionTimeoutMinNanos() / 2;
     }
 
     @Override
@@ -95,14 +103,21 @@ final class HostedLoop extends LoopTimers {
         } else {
             idle = raft.checkIdle(contacts::has, nowNanos);
         }
-        return overdueNanos >= 0 && !idle;
+        steady = !idle
+                && overdueNanos < steadyDelayNanos
+                && !contacts.anyWaiting()
+                && raft.isSteady(contacts::has, nowNanos);
+        return overdueNanos >= 0 && !idle && !steady;
     }
 
     @Override
     public long turnEnded(RaftStatus status) {
         runningTurn = 0;
-        if (contacts.publish(status) || !idle) {
+        if (contacts.publish(status)) {
             return raft.nextDeadline();
+        }
+        if (!idle) {
+            return raft.nextDeadline() + (steady ? steadyDelayNanos : 0);
         }
         return Math.min(
                 meter.deadlineNanos(), status.leads() ? raft.nextDeadline() + ROUND_INTERVAL_NANOS : Long.MAX_VALUE);

@@ -17,6 +17,7 @@ import io.jangada.core.model.SpaceLevel;
 import io.jangada.node.Group;
 import io.jangada.node.LocalNode;
 import io.jangada.node.SharedTransport;
+import io.jangada.node.disk.Journal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,9 @@ class IdleGroupsTest {
     private static final int GROUPS = 4;
     /** The longest election timeout and a second round of pre-votes. */
     private static final long ELECTION_MILLIS = 1_500;
+
+    /** The time until the next heartbeat of a busy group, which repairs a lost message. */
+    private static final long REPAIR_MILLIS = 300;
 
     private VirtualHosts hosts = new VirtualHosts(1);
 
@@ -81,6 +85,24 @@ class IdleGroupsTest {
                 .isLessThan(Duration.ofMillis(100));
         assertThat(write(other(leader), 1)).isCompletedWithValue("a#1");
         assertBecomesIdle();
+        assertThat(hosts.node(leader, 1).status().raft().term()).isEqualTo(term);
+    }
+
+    @Test
+    void aGroupThatWaitsForASlowDiskSendsFewHeartbeatsAndKeepsItsLeader() {
+        long leader = startIdle();
+        long term = hosts.node(leader, 1).status().raft().term();
+        VirtualHosts.ALL.forEach(host -> hosts.blocked.add(new VirtualHosts.WorkerOf(host, 1, Journal.class)));
+        CompletableFuture<String> command = write(leader, 1);
+        hosts.groupMessages = 0;
+        hosts.pass(450);
+        assertThat(hosts.groupMessages)
+                .as("messages in nine heartbeat intervals")
+                .isBetween(4L, 12L);
+
+        hosts.blocked.clear();
+        hosts.pass(100);
+        assertThat(command).isCompletedWithValue("a#1");
         assertThat(hosts.node(leader, 1).status().raft().term()).isEqualTo(term);
     }
 
@@ -163,7 +185,7 @@ class IdleGroupsTest {
         assertThat(read).isNotDone();
 
         hosts.lost = (group, message) -> false;
-        hosts.pass(100);
+        hosts.pass(REPAIR_MILLIS);
         assertThat(read).isCompleted();
 
         hosts.lost = (group, message) -> true;
@@ -179,7 +201,7 @@ class IdleGroupsTest {
         assertThat(write(leader, 1)).isCompleted();
         hosts.pass(300);
         hosts.lost = (group, message) -> false;
-        hosts.pass(100);
+        hosts.pass(REPAIR_MILLIS);
         assertAllApplied(1);
     }
 

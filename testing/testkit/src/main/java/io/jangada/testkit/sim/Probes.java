@@ -1,16 +1,16 @@
 package io.jangada.testkit.sim;
 
-import org.jspecify.annotations.Nullable;
-
 import io.jangada.core.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that nodes execute new commands. Each phase at the end of a simulation has its own instance. */
 final class Probes {
     /** A command, and the run of the node that got it. */
-    private record Probe(SimClients.Request request, @Nullable SimProcess process) {}
+    private record Probe(
+            SimClients.Request request, @Nullable SimProcess process) {}
 
     private final SimWorld world;
     private final SimClients clients;

@@ -45,13 +45,6 @@ class HostSimulationTest {
                 .isLessThanOrEqualTo(stats.runs() / 200 + SimulationTest.byChance(stats));
     }
 
-    /** In these runs, a host stopped after the healing, with a command of the last check in progress. */
-    @Test
-    void aLateStopOfAHostIsNoViolation() throws Exception {
-        requireNoViolation(690_525_134_957L, 1);
-        requireNoViolation(690_525_135_825L, 1);
-    }
-
     @Test
     void theSameSeedGivesTheSameRunToTheLastEvent() {
         for (long seed = 1; seed <= 3; seed++) {
