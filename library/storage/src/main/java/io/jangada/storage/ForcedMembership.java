@@ -109,6 +109,7 @@ public final class ForcedMembership {
 
     /** Appends a membership as {@link #append(Disk, LogOptions, Membership, long)} does. */
     public static Survivor append(Path folder, Membership membership, long newTerm) throws IOException {
+        requireVoter(StoppedLog.ownerOf(folder), membership);
         try (StoppedLog log = StoppedLog.open(folder, false)) {
             return append(log, membership, newTerm);
         }
@@ -125,18 +126,22 @@ public final class ForcedMembership {
      */
     public static Survivor append(Disk disk, LogOptions options, Membership membership, long newTerm)
             throws IOException {
+        requireVoter(StoppedLog.ownerOf(disk), membership);
         try (StoppedLog log = StoppedLog.open(disk, options)) {
             return append(log, membership, newTerm);
         }
     }
 
-    private static Survivor append(StoppedLog stopped, Membership membership, long newTerm) throws IOException {
-        LogIdentity owner = stopped.owner();
+    private static void requireVoter(LogIdentity owner, Membership membership) {
         if (membership.isJoint() || !membership.voters().contains(owner.node())) {
             throw new IllegalArgumentException("cannot force voters " + membership.voters() + " and outgoing voters "
                     + membership.outgoing() + ": this node, " + owner.node()
                     + ", must be a voter, and there must be no outgoing voters");
         }
+    }
+
+    private static Survivor append(StoppedLog stopped, Membership membership, long newTerm) throws IOException {
+        LogIdentity owner = stopped.owner();
         Storage log = stopped.log();
         Survivor before = survivor(stopped);
         if (newTerm < before.nextTerm()) {

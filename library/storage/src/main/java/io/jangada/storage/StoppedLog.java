@@ -1,5 +1,7 @@
 package io.jangada.storage;
 
+import org.jspecify.annotations.Nullable;
+
 import io.jangada.api.spi.Storage;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.RealDisk;
@@ -17,10 +19,7 @@ record StoppedLog(Storage log, SnapshotHome home, Closeable files) implements Cl
 
     /** Opens the log that belongs to this folder. With {@code readOnly}, nothing changes on the disk. */
     static StoppedLog open(Path folder, boolean readOnly) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            throw new IOException(folder + " is not the folder of a node. Name the folder with which it was started");
-        }
-        HostedFolder hosted = HostedFolder.at(folder);
+        HostedFolder hosted = hostedAt(folder);
         if (hosted == null) {
             return open(diskOf(folder, readOnly), readOnly ? WITHOUT_SPARES : LogOptions.DEFAULT);
         }
@@ -54,7 +53,20 @@ record StoppedLog(Storage log, SnapshotHome home, Closeable files) implements Cl
         return readOnly ? new ReadOnlyDisk(disk) : disk;
     }
 
-    private static LogIdentity ownerOf(Disk disk) throws IOException {
+    private static @Nullable HostedFolder hostedAt(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            throw new IOException(folder + " is not the folder of a node. Name the folder with which it was started");
+        }
+        return HostedFolder.at(folder);
+    }
+
+    /** Returns the owner of a folder without opening its log, which would change the files. */
+    static LogIdentity ownerOf(Path folder) throws IOException {
+        HostedFolder hosted = hostedAt(folder);
+        return ownerOf(diskOf(hosted == null ? folder : hosted.log(), true));
+    }
+
+    static LogIdentity ownerOf(Disk disk) throws IOException {
         if (!disk.list().contains(FileNames.IDENTITY)) {
             throw new StorageRefusedException(
                     disk.location(),
