@@ -197,6 +197,7 @@ class KvServiceTest {
 
     @Test
     void invalidRequestsGetEtcdsExactErrors() {
+        long callsOfStart = port.node().calls();
         assertError(() -> kv.put(PutRequest.getDefaultInstance()), "INVALID_ARGUMENT etcdserver: key is not provided");
         assertError(
                 () -> kv.range(RangeRequest.getDefaultInstance()), "INVALID_ARGUMENT etcdserver: key is not provided");
@@ -220,7 +221,7 @@ class KvServiceTest {
                         .addSuccess(RequestOp.newBuilder().setRequestPut(putRequest("a", "2")))
                         .build()),
                 "INVALID_ARGUMENT etcdserver: duplicate key given in txn request");
-        assertThat(port.node().calls())
+        assertThat(port.node().calls() - callsOfStart)
                 .as("only the put of an absent key may reach the log")
                 .isEqualTo(1);
     }

@@ -180,7 +180,7 @@ public final class StateText {
         return !Modifier.isStatic(field.getModifiers())
                 && !Modifier.isTransient(field.getModifiers())
                 && !field.isSynthetic()
-                && (!ofSessions || StateMachine.class.isAssignableFrom(field.getType()));
+                && (!ofSessions || field.getType() == StateMachine.class);
     }
 
     private void addField(String path, Field field, Object value, String project) {

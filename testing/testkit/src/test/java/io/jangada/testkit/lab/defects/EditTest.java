@@ -50,8 +50,10 @@ class EditTest {
     @Test
     void allChangesFitTheSources() throws IOException {
         Path resources = Path.of("src/test/resources");
+        // These files have several bugs each, and KnownBugsTest checks them.
+        Path ofKnownBugs = resources.resolve("known-bugs");
         try (Stream<Path> files = Files.walk(resources)) {
-            assertThat(files.filter(file -> file.toString().endsWith(".edits")))
+            assertThat(files.filter(file -> file.toString().endsWith(".edits") && !file.startsWith(ofKnownBugs)))
                     .isNotEmpty()
                     .allSatisfy(file -> DefectiveCopy.edited(Edit.parse(file.toString(), Files.readString(file))));
         }
