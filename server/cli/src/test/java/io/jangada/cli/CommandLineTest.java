@@ -260,7 +260,7 @@ class CommandLineTest {
         succeeds(restore);
         assertThat(out.toString()).containsPattern("Restored revision 4 with 3 keys into .*: member n1 \\(");
         assertThat(run(restore)).isEqualTo(ExitCode.CANNOT_START);
-        assertThat(err.toString()).contains("MEMBER, raft");
+        assertThat(err.toString()).contains("MEMBER, RESTORED, raft");
         String nothing = folder.resolve("nothing").toString();
         assertThat(run("snapshot", "status", nothing)).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains(nothing);

@@ -123,13 +123,13 @@ class ManyResponsesTest {
     }
 
     @Test
-    void aConnectionGetsTheMetricsOnceWhileTheBudgetIsFull() throws IOException, InterruptedException {
+    void aConnectionGetsOneShortResponseWhileTheBudgetIsFull() throws IOException, InterruptedException {
         Http2Frames frames = new Http2Frames().begin().setting((char) 4, 1);
         Socket socket = connect();
         Charge others = fillBudget();
         try (others) {
             socket.getOutputStream()
-                    .write(frames.get(1, "/metrics").get(3, "/metrics").toByteArray());
+                    .write(frames.get(1, "/version").get(3, "/version").toByteArray());
             awaitMessage(socket);
             await("the second request", budget::hasWaiting);
         }
