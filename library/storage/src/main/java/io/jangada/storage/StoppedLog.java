@@ -1,7 +1,5 @@
 package io.jangada.storage;
 
-import org.jspecify.annotations.Nullable;
-
 import io.jangada.api.spi.Storage;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.RealDisk;
@@ -12,6 +10,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** The log of a node that does not run, opened by a tool. It can be in a folder of its own or in a shared log. */
 record StoppedLog(Storage log, SnapshotHome home, Closeable files) implements Closeable {
