@@ -104,8 +104,8 @@ public final class RemoteServer implements AutoCloseable {
     }
 
     /**
-     * Serves the node of a group until the node is closed. Connected clients find the group without any call of theirs.
-     * If the group returns to this host, call this method again with its new node.
+     * Serves the node of a group until the node is closed. Connected clients find the group automatically. If the group
+     * returns to this host, call this method again with its new node.
      *
      * @param codec encodes the results for clients. It is called by several threads, so results must be immutable
      * @param queries answers reads, as in {@link Builder#queries}

@@ -35,7 +35,7 @@ final class HostedLoop extends LoopTimers {
 
     /**
      * The delay of the ticks of a busy leader while the shared heartbeats keep its followers. Otherwise thousands of
-     * busy groups would use the processors only for their heartbeats. Leases outlast this time.
+     * busy groups would use the processors only for their heartbeats.
      */
     private final long steadyDelayNanos;
 

@@ -87,7 +87,7 @@ public final class LeaderPlacement implements Worker {
         return draining;
     }
 
-    /** Completes the open drains, because this worker no longer runs. */
+    /** Completes the open drains, because this worker has stopped. */
     public void close() {
         Runnable completion;
         synchronized (this) {

@@ -300,7 +300,7 @@ final class GroupOnHost {
         }
     }
 
-    /** Records that the node no longer runs. */
+    /** Records that the node has stopped. */
     void stopped() {
         startedOn = null;
         watch.stopped();
