@@ -71,7 +71,7 @@ public final class RaftLog {
         if (applied > newest.index() && newest.index() <= lastIndex) {
             throw new IllegalArgumentException("Cannot start with this data folder: the log contradicts the snapshot of"
                     + " entry " + newest.index() + ", and the state machine has applied entries up to " + applied
-                    + ". The folder is damaged. Restore it, or remove the member and add a new one");
+                    + ". The data of this member is damaged. Remove the member and add a new one");
         }
         return startAfter(newest);
     }

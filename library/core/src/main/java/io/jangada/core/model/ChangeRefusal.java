@@ -10,7 +10,10 @@ public enum ChangeRefusal {
             "the group would stop, because the leader reaches no majority of the new voters, or a majority with the"
                     + " witness would lack entries; repair or remove the unreachable or lagging voters first, or"
                     + " force the change"),
-    ALREADY_MEMBER(5, "the node is already a member; a node that has lost its data needs a new ID"),
+    ALREADY_MEMBER(
+            5,
+            "the node is already a member; a single node that has lost its data needs a new ID, and a new replica"
+                    + " on a RaftHost needs the removal of the previous member"),
     NOT_A_MEMBER(6, "the node is not a member"),
     NOT_A_LEARNER(7, "the node is already a voter"),
     NOT_A_VOTER(8, "the node is not a voter"),
@@ -23,7 +26,10 @@ public enum ChangeRefusal {
     NOTHING_TO_CHANGE(14, "the membership already is as requested"),
     NO_QUORUM(15, "the leader reaches no majority of the voters; repair the network or the nodes, then try again"),
     TOO_MANY_WITNESSES(16, "the voters can have at most one witness, and need a full member; use full members"),
-    WITNESS_IS_PERMANENT(17, "a member cannot become or cease to be a witness; replace it by a node with a new ID"),
+    WITNESS_IS_PERMANENT(
+            17,
+            "a member cannot become or cease to be a witness; replace it by a node with a new ID, or on a RaftHost by"
+                    + " a new replica"),
     MEMBER_TOO_OLD(18, "a member has a version without witnesses or has not connected; upgrade, start or remove it");
 
     private final int code;

@@ -123,6 +123,11 @@ public final class HeartbeatRounds {
         contactAtNanos.put(node, atNanos);
     }
 
+    /** Returns whether any {@link #contact} was reported. */
+    public boolean hasContacts() {
+        return !contactAtNanos.isEmpty();
+    }
+
     /** Returns the time since a majority was heard. Contacts count, so a lease must not depend on the result. */
     public long isolatedForNanos(long nowNanos) {
         return contactAtNanos.isEmpty()

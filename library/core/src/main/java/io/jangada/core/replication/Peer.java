@@ -107,6 +107,10 @@ final class Peer {
         if (removedAtIndex == 0) {
             removedAtIndex = atIndex;
             removalDeadlineNanos = deadlineNanos;
+            if (state == State.SNAPSHOT) {
+                // The transfer could continue with a snapshot from after the removal.
+                restart();
+            }
         }
     }
 

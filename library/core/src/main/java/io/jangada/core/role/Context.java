@@ -283,7 +283,8 @@ final class Context {
             stop("Cannot run node " + self()
                     + " with this data folder: the group knows another incarnation of the node,"
                     + " so the disk was wiped or exchanged. Votes and entries that the node had acknowledged are lost."
-                    + " Remove the member from the group, then add a new one with an empty folder");
+                    + " Remove the member from the group, then add a new one. A single node needs a new ID and an"
+                    + " empty folder for that; a group on a RaftHost needs RaftHost.remove and join()");
         } else if (isOfWrongKind()) {
             stop(wrongKind());
         }

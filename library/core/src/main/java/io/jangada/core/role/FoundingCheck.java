@@ -33,7 +33,9 @@ import java.util.TreeMap;
  *       not an initial member: the group may have grown from this node alone.
  * </ul>
  *
- * The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation.
+ * The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation. It is
+ * also off if damage has emptied the log: such a node votes as if it still had its entries (decision 0014), and a peer
+ * that lags behind its addition would reject it.
  */
 final class FoundingCheck {
     private static final long INTERVAL_NANOS = 1_000_000_000;
@@ -73,6 +75,7 @@ final class FoundingCheck {
 
     private boolean applies() {
         return context.log.lastIndex() == 0
+                && !context.damage.lacksAcknowledged()
                 && context.config.options().incarnation() != 0
                 && !context.membership().isNone();
     }
@@ -91,7 +94,9 @@ final class FoundingCheck {
 
     /** Returns whether this node may start or continue an election. */
     boolean mayStand() {
-        return !isDelayed() && maySupport(0);
+        // If damage has emptied the log, only other empty nodes could elect this node.
+        boolean emptied = context.log.lastIndex() == 0 && context.damage.lacksAcknowledged();
+        return !emptied && !isDelayed() && maySupport(0);
     }
 
     /** Returns the time at which a node that may not stand tries again. */

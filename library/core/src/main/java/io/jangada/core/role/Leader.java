@@ -43,7 +43,7 @@ final class Leader extends ActiveRole {
     private long heartbeatDeadlineNanos;
     private long maintenanceDeadlineNanos;
 
-    Leader(Context context, Transitions transitions, boolean stays) {
+    Leader(Context context, Transitions transitions, boolean stays, boolean afterFailedTransfer) {
         super(context, transitions);
         this.intervalNanos = context.config.timing().heartbeatIntervalNanos();
         this.replicator = new Replicator(context.config, context.log, context.term(), context.membership());
@@ -52,7 +52,7 @@ final class Leader extends ActiveRole {
         this.lease = new LeaderLease(context, rounds);
         this.proposals = new LeaderProposals(context, replicator, rounds);
         this.restore = new LeaderRestore(context, replicator, proposals);
-        this.transfer = new LeadershipTransfer(context, replicator, rounds, stays);
+        this.transfer = new LeadershipTransfer(context, replicator, rounds, stays, afterFailedTransfer);
         this.changes = new MembershipChanges(context, replicator, rounds);
         this.witnesses = new WitnessCompaction(context, replicator);
         this.idle = new IdleCheck(context, rounds);
@@ -85,6 +85,11 @@ final class Leader extends ActiveRole {
     /** Returns whether this leader accepts new proposals and changes. */
     private boolean acceptsWork() {
         return leaderIsLive() && !transfer.blocksWork();
+    }
+
+    /** Returns whether this leader has requested another node to start an election. */
+    boolean hasRequestedElection() {
+        return transfer.hasSentRequest();
     }
 
     long lowestMatchIndex() {
@@ -158,9 +163,12 @@ final class Leader extends ActiveRole {
             // Without a majority or a working disk, this leader can commit nothing for its clients (thesis §6.2).
             transitions.toFollower(NodeId.NONE);
         } else if (context.now() - heartbeatDeadlineNanos >= 0) {
-            long rest = reads.isEmpty() && replicator.areAllUpToDate() ? rounds.restNanos(context.now()) : 0;
+            boolean hasNews = !reads.isEmpty() || !replicator.areAllUpToDate();
+            long rest = hasNews ? 0 : rounds.restNanos(context.now());
+            // A host that has delayed this tick will also delay the next one, so the round can wait for that.
+            long delay = hasNews || !rounds.hasContacts() ? 0 : context.now() - heartbeatDeadlineNanos;
             heartbeatDeadlineNanos = context.now() + rest;
-            if (rest <= 0) {
+            if (rest + delay <= 0) {
                 sendHeartbeats();
             }
             maintain();

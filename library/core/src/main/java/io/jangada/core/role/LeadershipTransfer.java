@@ -19,6 +19,12 @@ final class LeadershipTransfer {
     /** The request id of a transfer that no client has requested. */
     private static final long NO_REQUEST = 0;
 
+    /** The longest election timeouts for which a new leader does not transfer to a higher priority. */
+    private static final int TIMEOUTS_AFTER_ELECTION = 4;
+
+    /** The same after a target could not win, for example for lack of links. Each attempt stops the group. */
+    private static final int TIMEOUTS_AFTER_FAILURE = 100;
+
     /** The urgency with which a leader transfers its leadership without a request. */
     private enum Leaving {
         NO,
@@ -32,6 +38,7 @@ final class LeadershipTransfer {
     private final Replicator replicator;
     private final HeartbeatRounds rounds;
     private final long startNanos;
+    private final int waitTimeouts;
     /** True if this node serves whatever its priority: it got the leadership by a transfer, or succeeds itself. */
     private final boolean stays;
 
@@ -50,7 +57,10 @@ final class LeadershipTransfer {
 
     private long leaveDeadlineNanos;
 
-    LeadershipTransfer(Context context, Replicator replicator, HeartbeatRounds rounds, boolean stays) {
+    /** @param afterFailure whether this node succeeds itself, because the target of its transfer could not win */
+    LeadershipTransfer(
+            Context context, Replicator replicator, HeartbeatRounds rounds, boolean stays, boolean afterFailure) {
+        this.waitTimeouts = afterFailure ? TIMEOUTS_AFTER_FAILURE : TIMEOUTS_AFTER_ELECTION;
         this.stays = stays;
         this.context = context;
         this.replicator = replicator;
@@ -190,10 +200,10 @@ final class LeadershipTransfer {
 
     /**
      * Returns a live voter with a complete log and a higher priority than this node, or {@link NodeId#NONE}. Soon after
-     * an election the result is always {@code NONE}, so that a target that cannot win does not cause endless elections.
+     * an election the result is always {@code NONE}, so that a target that cannot win causes elections only rarely.
      */
     private NodeId preferredLeader() {
-        if (context.now() - startNanos < 4 * context.config.timing().electionTimeoutMaxNanos()) {
+        if (context.now() - startNanos < waitTimeouts * context.config.timing().electionTimeoutMaxNanos()) {
             return NodeId.NONE;
         }
         // If any such voter exists, the best one has a complete log too.

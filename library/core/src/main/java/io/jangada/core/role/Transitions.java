@@ -29,6 +29,9 @@ final class Transitions {
     /** The latest term that this node has led since its start; -1 if there is none. */
     private long ledTerm = -1;
 
+    /** True if this node has requested another one to start an election in that term. */
+    private boolean requestedElection;
+
     /** Starts as a follower that knows no leader (§5.2). */
     Transitions(Context context, FoundingCheck founding) {
         this.context = context;
@@ -82,9 +85,10 @@ final class Transitions {
     void toLeader(boolean onRequest) {
         role.leave();
         // If no other node has led since this one, another transfer would probably fail too, and stop the group.
-        boolean stays = onRequest || context.log.lastTerm() == ledTerm;
+        boolean succeedsItself = context.log.lastTerm() == ledTerm;
+        boolean stays = onRequest || succeedsItself;
         ledTerm = context.term();
-        become(new Leader(context, this, stays));
+        become(new Leader(context, this, stays, succeedsItself && requestedElection));
     }
 
     private long electionDeadline() {
@@ -92,6 +96,9 @@ final class Transitions {
     }
 
     private void become(ActiveRole next) {
+        if (role instanceof Leader leader) {
+            requestedElection = leader.hasRequestedElection();
+        }
         role = next;
         next.enter();
     }

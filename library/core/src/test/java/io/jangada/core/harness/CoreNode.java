@@ -7,6 +7,7 @@ import io.jangada.core.config.Recovered;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
@@ -127,6 +128,10 @@ public final class CoreNode {
 
     public long appliedIndex() {
         return applied.index();
+    }
+
+    public LogPosition appliedPosition() {
+        return new LogPosition(applied.index(), applied.term());
     }
 
     /** Returns the content of the state machine. */
@@ -399,6 +404,7 @@ public final class CoreNode {
 
     public void deleteSnapshots() {
         snapshots.deleteAll();
+        group.listener().lostSnapshots(this);
     }
 
     /** Loses power after this many of the oldest unsynced batches have reached the disk. */

@@ -27,6 +27,9 @@ public interface GroupListener {
     /** A snapshot of a leader has replaced the state machine of a node. */
     default void installed(CoreNode node) {}
 
+    /** The disk of a node has lost all snapshots. */
+    default void lostSnapshots(CoreNode node) {}
+
     /** A message has arrived, or has been lost in transit. */
     default void arrived(Message message, boolean lost) {}
 

@@ -117,8 +117,10 @@ public final class Commands {
         });
         commands.put("damage", words -> {
             CoreNode node = node(words);
-            scenario.damage(node, Words.numbers(words.next()));
+            scenario.damage(node, Words.numbers(words.next()), words.take("unproven"));
         });
+        commands.put("lose-snapshots", words -> scenario.loseSnapshots(node(words)));
+        commands.put("keep-state", words -> node(words).keepState());
         commands.put("forget-snapshots", words -> node(words).deleteOlderSnapshots());
         commands.put("snapshot", words -> scenario.takeSnapshot(node(words)));
         commands.put("elect", words -> {

@@ -135,16 +135,26 @@ final class ScenarioGroup {
         }
     }
 
-    /** Damages entries of a stopped node. */
-    void damage(CoreNode node, List<Long> indexes) {
+    /** Damages entries of a stopped node. If they are {@code unproven}, the disk shows an unfinished write. */
+    void damage(CoreNode node, List<Long> indexes, boolean unproven) {
         requireDown(node);
         for (long index : indexes) {
             if (node.disk().find(index) == null) {
                 throw new ImpossibleCommand("the disk of node " + node.id() + " has no entry " + index);
             }
         }
-        node.disk().lose(new TreeSet<>(indexes));
+        if (unproven) {
+            node.disk().loseUnproven(new TreeSet<>(indexes));
+        } else {
+            node.disk().lose(new TreeSet<>(indexes));
+        }
         events.disk(node);
+    }
+
+    /** Destroys all snapshots of a stopped node. */
+    void loseSnapshots(CoreNode node) {
+        requireDown(node);
+        node.deleteSnapshots();
     }
 
     /** Appends a membership that no majority has agreed to, as the offline tool does after the loss of a majority. */

@@ -1,0 +1,67 @@
+package io.jangada.core;
+
+import static io.jangada.core.Core.A;
+import static io.jangada.core.Core.B;
+import static io.jangada.core.Core.COMMAND;
+import static io.jangada.core.Core.ME;
+import static io.jangada.core.Core.MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.core.message.AppendResponse;
+import io.jangada.core.message.HeartbeatRequest;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.Event;
+import io.jangada.core.step.Proposal;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A host delays the ticks of a busy leader. Acknowledged entries replace the heartbeats of that time too. */
+class DelayedTickTest {
+    private static final long DELAY = 250 * MS;
+
+    private final Core core = Core.settledLeader();
+
+    /** Proposes a command, and lets these followers acknowledge it after 200 ms. */
+    private void replicate(NodeId... followers) {
+        core.step(new Event.Propose(List.of(new Proposal(1, COMMAND))));
+        core.sync();
+        core.now += 200 * MS;
+        for (NodeId follower : followers) {
+            core.receive(
+                    AppendResponse.matched(follower, ME, 5, core.raft.status().lastIndex()));
+        }
+        core.raft.contact(A, core.now);
+        core.raft.contact(B, core.now);
+    }
+
+    private boolean delayedTickSendsHeartbeats() {
+        core.now = Math.max(core.now, core.raft.nextDeadline() + DELAY);
+        return core.tick().messages().stream().anyMatch(HeartbeatRequest.class::isInstance);
+    }
+
+    @Test
+    void slowCommandsNeedNoHeartbeats() {
+        core.now += 10 * MS;
+        for (int i = 0; i < 10; i++) {
+            replicate(A, B);
+            assertThat(delayedTickSendsHeartbeats()).isFalse();
+        }
+    }
+
+    @Test
+    void theTickAfterTheLastCommandSendsHeartbeats() {
+        core.now += 10 * MS;
+        replicate(A, B);
+        assertThat(delayedTickSendsHeartbeats()).isFalse();
+
+        assertThat(delayedTickSendsHeartbeats()).isTrue();
+    }
+
+    @Test
+    void aMissingAcknowledgementCausesHeartbeats() {
+        core.now += 10 * MS;
+        replicate(A);
+
+        assertThat(delayedTickSendsHeartbeats()).isTrue();
+    }
+}
