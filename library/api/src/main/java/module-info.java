@@ -14,6 +14,7 @@ module io.jangada.api {
             io.jangada.node,
             io.jangada.remote,
             io.jangada.server,
+            io.jangada.session,
             io.jangada.storage,
             io.jangada.transport;
     exports io.jangada.api.spi;

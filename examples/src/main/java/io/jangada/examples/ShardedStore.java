@@ -181,11 +181,17 @@ public final class ShardedStore {
         to.join(shard);
         MembershipStep replace = new MembershipStep.Replace(to.id, MemberInfo.at(to.address), from.id);
         long deadline = System.nanoTime() + MOVE_TIMEOUT.toNanos();
-        while (!hasLeft(from.id, stayingMember)) {
+        while (true) {
             try {
-                stayingMember
-                        .changeMembership(MembershipChange.of(replace), MOVE_TIMEOUT)
-                        .join();
+                // Otherwise a member that lags could show a membership from before the old replica was added.
+                stayingMember.readBarrier().join();
+                RaftStatus status = stayingMember.status().raft();
+                if (!hasLeft(from.id, status)) {
+                    // With the index, an attempt that arrives late cannot undo a later move.
+                    MembershipChange change = MembershipChange.of(replace)
+                            .ifAt(status.membership().index());
+                    stayingMember.changeMembership(change, MOVE_TIMEOUT).join();
+                }
                 break;
             } catch (CompletionException e) {
                 // After a change of the leader, only the membership shows whether the step has taken effect.
@@ -213,8 +219,7 @@ public final class ShardedStore {
     }
 
     /** Returns whether a committed membership lacks the member. Only then may its replica be deleted. */
-    private static boolean hasLeft(NodeId member, RaftNode<?> node) {
-        RaftStatus status = node.status().raft();
+    private static boolean hasLeft(NodeId member, RaftStatus status) {
         return status.membership().index() <= status.commitIndex()
                 && !status.currentMembership().isMember(member);
     }

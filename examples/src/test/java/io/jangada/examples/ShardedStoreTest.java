@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ForwardingNode;
 import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.OutcomeUnknownException;
@@ -56,6 +57,43 @@ final class ShardedStoreTest {
             assertThat(staying.node(shard).status().raft().currentMembership().voters())
                     .containsExactly(staying.id, to.id);
         }
+    }
+
+    @Test
+    void aMoveDoesNotTrustAMemberThatHasMissedThePreviousMove(@TempDir Path folder) throws Exception {
+        List<String> addresses = FreeAddresses.take(3);
+        GroupId shard = new GroupId(1);
+        try (ShardHost staying = new ShardHost(NodeId.of(1), addresses.get(0), folder.resolve("1"));
+                ShardHost first = new ShardHost(NodeId.of(2), addresses.get(1), folder.resolve("2"));
+                ShardHost second = new ShardHost(NodeId.of(3), addresses.get(2), folder.resolve("3"))) {
+            Map<NodeId, String> members = Map.of(staying.id, staying.address, first.id, first.address);
+            staying.create(shard, members);
+            first.create(shard, members);
+            RaftNode<?> member = staying.node(shard);
+            member.barrier(Duration.ofMinutes(1)).join();
+            RaftNode<?> lagging = withCurrentStatusUntilRead(member);
+            ShardedStore.move(shard, first, second, member);
+            ShardedStore.move(shard, second, first, lagging);
+            assertThat(member.status().raft().currentMembership().voters()).containsExactly(staying.id, first.id);
+        }
+    }
+
+    /** Returns a node that misses all further changes, until a read has made it catch up. */
+    private static <R> RaftNode<R> withCurrentStatusUntilRead(RaftNode<R> real) {
+        NodeStatus old = real.status();
+        return new ForwardingNode<>(real) {
+            private volatile boolean caughtUp;
+
+            @Override
+            public CompletableFuture<Long> readBarrier() {
+                return real.readBarrier().whenComplete((index, failure) -> caughtUp |= failure == null);
+            }
+
+            @Override
+            public NodeStatus status() {
+                return caughtUp ? real.status() : old;
+            }
+        };
     }
 
     /** Returns a node on which no change succeeds, and on which the step finishes only after many repetitions. */

@@ -195,6 +195,7 @@ public final class HostBuilder {
             opened.add(shared::close);
             shared.spreadLeaders(spreadsLeaders);
             shared.limitMemory(memory);
+            shared.writeWith(log::runExclusively);
             log.onRemoval(shared.reclaimWith(log::reclaim));
             return new RaftHost(
                     new HostParts(

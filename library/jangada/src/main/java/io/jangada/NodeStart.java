@@ -1,6 +1,8 @@
 package io.jangada;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Membership;
@@ -17,13 +19,27 @@ final class NodeStart {
 
     static <R> RunningNode<R> run(StateMachine<R> stateMachine, NodeSettings settings, StoreSettings stores, Site site)
             throws IOException {
+        GroupId group = site instanceof HostSite ? site.owner().group() : null;
+        GroupScope scope = GroupScope.enter(group);
+        try {
+            return open(stateMachine, settings, stores, site);
+        } catch (IOException e) {
+            throw GroupErrors.named(group, e);
+        } catch (RuntimeException e) {
+            throw GroupErrors.named(group, e);
+        } finally {
+            scope.close();
+        }
+    }
+
+    private static <R> RunningNode<R> open(
+            StateMachine<R> stateMachine, NodeSettings settings, StoreSettings stores, Site site) throws IOException {
         StoreOwner owner = site.owner();
         Resources files = new Resources();
         Resources services = new Resources();
         Resources onFailure = new Resources();
         onFailure.add(files);
         onFailure.add(services);
-        GroupScope scope = GroupScope.enter(site instanceof HostSite ? owner.group() : null);
         try {
             StoreSettings.Stores opened = stores.open(owner, stateMachine::lastApplied, files);
             InitialMembers members = new InitialMembers(settings, opened, site);
@@ -55,8 +71,6 @@ final class NodeStart {
         } catch (Throwable e) {
             onFailure.closeAfter(e);
             throw e;
-        } finally {
-            scope.close();
         }
     }
 }

@@ -3,8 +3,10 @@ package io.jangada;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ForwardingNode;
+import io.jangada.api.GroupId;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.CommandIntake;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.MembershipAt;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A node that owns its storage and transport, and closes them. */
@@ -51,8 +54,13 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
 
     @Override
     public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
-        addresses.check(requireNonNull(change, "change"));
+        GroupErrors.run(group().orElse(null), () -> addresses.check(requireNonNull(change, "change")));
         return node.changeMembership(change, timeout);
+    }
+
+    @Override
+    public Optional<GroupId> group() {
+        return node.group();
     }
 
     /** Sets an action that runs after the node and its parts are closed. */
@@ -69,7 +77,28 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
 
     @Override
     public InputStream exportSnapshot(SnapshotMeta snapshot) {
-        return PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
+        InputStream content = PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            }
+
+            @Override
+            public int read(byte[] target, int from, int length) throws IOException {
+                try {
+                    return content.read(target, from, length);
+                } catch (IOException e) {
+                    throw GroupErrors.named(group().orElse(null), e);
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                content.close();
+            }
+        };
     }
 
     @Override
@@ -114,7 +143,9 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
         try {
             all.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot close the data folder. The next start verifies it", e);
+            throw GroupErrors.named(
+                    group().orElse(null),
+                    new UncheckedIOException("Cannot close the data folder. The next start verifies it", e));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.storage.LogIdentity;
@@ -88,7 +89,7 @@ final class StoreSettings {
         opened.add(log::close);
         if (customLog != null && log.recovered().hardState().term() > 0) {
             throw new IOException("Cannot use logStore() with " + folder.location() + ": the node would lose the log in"
-                    + " this folder. To change the store, replace the member by a new one with an empty folder");
+                    + " this folder. To change the store, " + GroupErrors.replaceMember());
         }
         return log;
     }

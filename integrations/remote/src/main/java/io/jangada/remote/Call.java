@@ -1,8 +1,10 @@
 package io.jangada.remote;
 
+import io.jangada.api.GroupId;
 import io.jangada.remote.wire.FrameBody;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A command or query of the user, with all its attempts. */
 final class Call {
@@ -12,12 +14,14 @@ final class Call {
     /** Completes on the thread of the client. */
     final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
+    private final @Nullable GroupId group;
     private final long deadlineNanos;
 
     /** True while a session has the command, so that it can take effect. */
     boolean submitted;
 
-    Call(byte[] bytes, Duration timeout) {
+    Call(@Nullable GroupId group, byte[] bytes, Duration timeout) {
+        this.group = group;
         this.bytes = bytes;
         this.timeout = timeout;
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -33,7 +37,7 @@ final class Call {
             result.complete(value.payload().bytes());
         } else {
             String reason = reply instanceof FrameBody.Failure failure ? failure.reason() : "Unexpected reply " + reply;
-            fail(new NoResultException(reason, null));
+            fail(new NoResultException(group, reason, null));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.remote;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
@@ -26,6 +28,7 @@ final class GroupService {
     final NodeId self;
     final NodeRequests<?> requests;
 
+    private final @Nullable GroupId nameInLog;
     private final BiFunction<NodeId, MemberInfo, @Nullable String> addresses;
     private final Consumer<GroupService> onClose;
     private final Consumer<NodeStatus> listener = this::publish;
@@ -35,13 +38,18 @@ final class GroupService {
     private FrameBody.View view = FrameBody.View.EMPTY;
     private boolean closed;
 
-    /** @param onClose called when the node is closed, before the watchers are notified */
+    /**
+     * @param forHost whether the server has many groups, so that log lines must name this one
+     * @param onClose called when the node is closed, before the watchers are notified
+     */
     GroupService(
             GroupId group,
+            boolean forHost,
             NodeRequests<?> requests,
             BiFunction<NodeId, MemberInfo, @Nullable String> addresses,
             Consumer<GroupService> onClose) {
         this.group = group;
+        this.nameInLog = forHost ? group : null;
         this.self = requests.node().status().raft().self();
         this.requests = requests;
         this.addresses = addresses;
@@ -105,7 +113,12 @@ final class GroupService {
                     found.add(address);
                 }
             } catch (RuntimeException e) {
-                LOG.warn("Clients cannot discover member {}: the function passed to advertise has failed", member, e);
+                LOG.warn(
+                        inGroup(
+                                nameInLog,
+                                "Clients cannot discover member {}: the function passed to advertise has failed"),
+                        member,
+                        e);
             }
         }
         return found;

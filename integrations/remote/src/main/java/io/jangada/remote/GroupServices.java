@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes of a server. A node is removed when it closes. Thread-safe. */
 final class GroupServices {
+    private final boolean forHost;
     private final BiFunction<NodeId, MemberInfo, @Nullable String> addresses;
     private final Map<GroupId, GroupService> services = new ConcurrentHashMap<>();
     private boolean closed;
 
-    GroupServices(BiFunction<NodeId, MemberInfo, @Nullable String> addresses) {
+    GroupServices(boolean forHost, BiFunction<NodeId, MemberInfo, @Nullable String> addresses) {
+        this.forHost = forHost;
         this.addresses = addresses;
     }
 
@@ -34,7 +36,8 @@ final class GroupServices {
         if (previous != null && previous.requests.node().status().health() != NodeStatus.Health.CLOSED) {
             throw cannotServe(group, "the server has a node of this group. Close that node first");
         }
-        GroupService added = new GroupService(group, requests, addresses, ended -> services.remove(group, ended));
+        GroupService added =
+                new GroupService(group, forHost, requests, addresses, ended -> services.remove(group, ended));
         services.put(group, added);
         added.start();
     }

@@ -1,5 +1,7 @@
 package io.jangada.remote;
 
+import io.jangada.api.GroupId;
+import io.jangada.api.internal.GroupScope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class NoResultException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    NoResultException(String reason, @Nullable Throwable cause) {
-        super("The request was executed, but has no result. " + reason, cause);
+    /** @param group null if the client is not for hosts */
+    NoResultException(@Nullable GroupId group, String reason, @Nullable Throwable cause) {
+        super(GroupScope.inGroup(group, "The request was executed, but has no result. " + reason), cause);
     }
 }

@@ -9,6 +9,7 @@ import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.core.model.NodeId;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -55,6 +56,9 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteClient<R> implements AutoCloseable {
     final Router router;
     private final ClientContext context;
+    /** The group that exceptions name; null if this client is not for hosts. */
+    private final @Nullable GroupId group;
+
     private final ResultCodec<R> codec;
     private final ClientSession session;
     private final Consumer<RemoteClient<R>> afterClose;
@@ -72,6 +76,7 @@ public final class RemoteClient<R> implements AutoCloseable {
         this.context = context;
         this.codec = codec;
         this.router = router;
+        this.group = context.forHosts() ? router.group : null;
         this.session = new ClientSession(context, router);
         this.afterClose = afterClose;
     }
@@ -135,12 +140,16 @@ public final class RemoteClient<R> implements AutoCloseable {
 
     private <T> CompletableFuture<T> call(
             byte[] bytes, Duration timeout, Consumer<Call> start, ResultCodec<T> decoder) {
-        RemoteArguments.time("timeout", timeout);
+        try {
+            RemoteArguments.time("timeout", timeout);
+        } catch (IllegalArgumentException e) {
+            throw GroupErrors.named(group, e);
+        }
         if (bytes.length > context.maxMessageBytes()) {
             return rejected(new CommandTooLargeException(
                     RemoteArguments.tooLarge("request", bytes.length, "client", context.maxMessageBytes())));
         }
-        Call call = new Call(bytes.clone(), timeout);
+        Call call = new Call(group, bytes.clone(), timeout);
         CompletableFuture<T> future = new CompletableFuture<>();
         call.result.whenComplete((result, failure) -> {
             synchronized (calls) {
@@ -150,7 +159,7 @@ public final class RemoteClient<R> implements AutoCloseable {
                     .add(
                             failure == null
                                     ? () -> decode(result, decoder, future)
-                                    : () -> future.completeExceptionally(withGroup(failure)));
+                                    : () -> future.completeExceptionally(GroupErrors.named(group, failure)));
         });
         synchronized (calls) {
             if (sessionEnd != null) {
@@ -167,21 +176,14 @@ public final class RemoteClient<R> implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> rejected(RaftException why) {
-        return CompletableFuture.failedFuture(withGroup(why));
+        return CompletableFuture.failedFuture(GroupErrors.named(group, why));
     }
 
-    private Throwable withGroup(Throwable failure) {
-        if (context.forHosts() && failure instanceof RaftException known) {
-            known.initGroup(router.group);
-        }
-        return failure;
-    }
-
-    private static <T> void decode(byte[] result, ResultCodec<T> decoder, CompletableFuture<T> future) {
+    private <T> void decode(byte[] result, ResultCodec<T> decoder, CompletableFuture<T> future) {
         try {
             future.complete(decoder.decode(result));
         } catch (RuntimeException | Error e) {
-            future.completeExceptionally(new NoResultException("The codec failed on the client: " + e, e));
+            future.completeExceptionally(new NoResultException(group, "The codec failed on the client: " + e, e));
         }
     }
 

@@ -226,7 +226,8 @@ public final class RemoteServer implements AutoCloseable {
          */
         public RemoteServer start(String address) throws IOException {
             InetSocketAddress listen = RemoteArguments.listenAddress(address);
-            ServerContext context = new ServerContext(group, only == null, limits, new GroupServices(addresses));
+            ServerContext context =
+                    new ServerContext(group, only == null, limits, new GroupServices(only == null, addresses));
             int threads = Math.min(4, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
             Network network = new Network("jangada-remote-server", threads, tls);
             RemoteServer server;

@@ -2,6 +2,7 @@ package io.jangada.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.transport.tls.GuardedSslHandler;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.WatchedCredentials;
 import io.netty.handler.ssl.SslHandler;
@@ -45,7 +46,7 @@ final class TlsHandlers implements AutoCloseable {
         SSLEngine engine = context.get().createSSLEngine();
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(verifiesClients);
-        return configured(new SslHandler(engine));
+        return configured(new GuardedSslHandler(engine));
     }
 
     SslHandler forClientOf(InetSocketAddress server) {
@@ -54,7 +55,7 @@ final class TlsHandlers implements AutoCloseable {
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
-        return configured(new SslHandler(engine, Network.BLOCKING));
+        return configured(new GuardedSslHandler(engine, Network.BLOCKING));
     }
 
     private static SslHandler configured(SslHandler handler) {

@@ -312,6 +312,32 @@ class RemoteHostsTest {
     }
 
     @Test
+    void aMissingResultAndAnInvalidTimeoutNameTheGroup() throws Exception {
+        RemoteServer host = host();
+        host.serve(SEVEN, new Replica(), ResultCodec.TEXT);
+        ResultCodec<String> broken = new ResultCodec<>() {
+            @Override
+            public byte[] encode(String result) {
+                return bytes(result);
+            }
+
+            @Override
+            public String decode(byte[] result) {
+                throw new IllegalStateException("broken on purpose");
+            }
+        };
+        RemoteClient<String> client = group.own(RemoteClient.builder(List.of(address(host.address())), broken)
+                        .options(PATIENT)
+                        .connectToHosts())
+                .group(SEVEN);
+        assertThat(List.of(failure(client.read(bytes(""))), failure(client.propose(bytes("a")))))
+                .allSatisfy(failure -> assertThat(failure)
+                        .isInstanceOf(NoResultException.class)
+                        .hasMessageStartingWith("group 7: "));
+        assertThatThrownBy(() -> client.propose(bytes("a"), Duration.ZERO)).hasMessageStartingWith("group 7: ");
+    }
+
+    @Test
     void mistakesAreExplained() throws Exception {
         RemoteServer host = host();
         RemoteServer single = group.own(group.serverOf(1).start("127.0.0.1:0"));

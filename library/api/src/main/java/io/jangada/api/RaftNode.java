@@ -222,7 +222,7 @@ public interface RaftNode<R> extends AutoCloseable {
      *     thread is interrupted
      * @throws io.jangada.api.error.NotLeaderException if this node does not lead
      * @throws io.jangada.api.error.SnapshotFailedException if the time runs out, if the leader cannot take a snapshot
-     *     of the previous state, or if a member runs a version that cannot read a backup from the log
+     *     of the previous state or read its log, or if a member runs a version that cannot read a backup from the log
      * @throws io.jangada.api.error.OverloadedException if another restore is running, or the disk is nearly full
      * @throws io.jangada.api.error.OutcomeUnknownException if the call ends while the backup is being committed or
      *     applied
@@ -263,7 +263,10 @@ public interface RaftNode<R> extends AutoCloseable {
         throw new UnsupportedOperationException(getClass() + " cannot change its settings");
     }
 
-    /** Returns the current status of this node. */
+    /**
+     * Returns the current status of this node. A member that lags has an old membership. After {@link #readBarrier},
+     * the status includes every change that had finished before that call.
+     */
     NodeStatus status();
 
     /**

@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.NodeStatus;
@@ -11,7 +12,7 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.RuntimeSettings;
 import io.jangada.api.StateMachine;
 import io.jangada.api.Witness;
-import io.jangada.api.internal.GroupScope;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.CommandIntake;
@@ -110,7 +111,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         this.inbox = new Inbox<>(initial.inboxCapacity(), host == null ? null : host.memory());
         this.config = new CurrentConfig(initial, host != null, inbox::reconfigured);
         this.observers = new Observers(callbacks);
-        this.meters = new Meters(clock);
+        this.meters = new Meters(clock, callbacks.group());
 
         LogPosition applied = StateRestorer.trustedPosition(stateMachine, ports);
         StartState start = StartState.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
@@ -221,7 +222,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public CompletableFuture<R> propose(byte[] command, Duration timeout) {
         requireNonNull(command, "command");
-        RequestArguments.requirePositive("timeout", timeout);
+        requirePositive(timeout);
         return writer.propose(command, null, timeout);
     }
 
@@ -235,7 +236,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public CompletableFuture<R> proposeOwned(byte[] command, Duration timeout) {
         requireNonNull(command, "command");
-        RequestArguments.requirePositive("timeout", timeout);
+        requirePositive(timeout);
         Duration shorter = timeout.compareTo(config.requestTimeout()) < 0 ? timeout : config.requestTimeout();
         return writer.proposeOwned(command, shorter);
     }
@@ -256,9 +257,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public CompletableFuture<Long> barrier(Duration timeout) {
         Request.Read<Long> read = new Request.Read<>(
-                ReadLevel.LINEARIZABLE,
-                applier::appliedIndex,
-                deadlineNanos(RequestArguments.requirePositive("timeout", timeout)));
+                ReadLevel.LINEARIZABLE, applier::appliedIndex, deadlineNanos(requirePositive(timeout)));
         writer.barrier(read);
         return read.future;
     }
@@ -282,15 +281,22 @@ public final class LocalNode<R> implements CommandIntake<R> {
         return read.future;
     }
 
+    private Duration requirePositive(Duration timeout) {
+        try {
+            return RequestArguments.requirePositive("timeout", timeout);
+        } catch (IllegalArgumentException e) {
+            throw GroupErrors.named(callbacks.group(), e);
+        }
+    }
+
     private long deadlineNanos(Duration timeout) {
         return clock.nanoTime() + RequestArguments.nanos(timeout);
     }
 
     @Override
     public CompletableFuture<MembershipAt> changeMembership(MembershipChange change, Duration timeout) {
-        RequestArguments.requireComplete(change);
-        GroupOperation.Change operation =
-                new GroupOperation.Change(change, deadlineNanos(RequestArguments.requirePositive("timeout", timeout)));
+        GroupErrors.run(callbacks.group(), () -> RequestArguments.requireComplete(change));
+        GroupOperation.Change operation = new GroupOperation.Change(change, deadlineNanos(requirePositive(timeout)));
         writer.operation(operation);
         return operation.future;
     }
@@ -298,7 +304,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public CompletableFuture<NodeId> transferLeadership(NodeId target, Duration timeout) {
         requireNonNull(target, "target");
-        long timeoutNanos = RequestArguments.nanos(RequestArguments.requirePositive("timeout", timeout));
+        long timeoutNanos = RequestArguments.nanos(requirePositive(timeout));
         // The core ends the transfer after the timeout. The future also waits for the election that may follow.
         long deadlineNanos = deadlineNanos(timeout) + 4 * config.raft().timing().electionTimeoutMaxNanos();
         GroupOperation.Transfer operation = new GroupOperation.Transfer(target, timeoutNanos, deadlineNanos);
@@ -338,8 +344,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
      * @param reader runs the calls of the backup, which can block
      */
     public Restore restore(Backup backup, Executor reader, Duration timeout) {
-        RestoreRequest restore =
-                new RestoreRequest(backup, reader, deadlineNanos(RequestArguments.requirePositive("timeout", timeout)));
+        RestoreRequest restore = new RestoreRequest(backup, reader, deadlineNanos(requirePositive(timeout)));
         writer.restore(restore);
         return new Restore(restore);
     }
@@ -372,7 +377,12 @@ public final class LocalNode<R> implements CommandIntake<R> {
     @Override
     public void reconfigure(UnaryOperator<RuntimeSettings> change) {
         requireNonNull(change, "change");
-        GroupScope.run(callbacks.group(), () -> config.change(change));
+        GroupErrors.run(callbacks.group(), () -> config.change(change));
+    }
+
+    @Override
+    public Optional<GroupId> group() {
+        return Optional.ofNullable(callbacks.group());
     }
 
     @Override

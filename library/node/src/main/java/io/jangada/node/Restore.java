@@ -1,5 +1,7 @@
 package io.jangada.node;
 
+import io.jangada.api.GroupId;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.Backup;
 import io.jangada.node.request.RestoreRequest;
 import java.io.IOException;
@@ -35,10 +37,11 @@ public final class Restore {
         try {
             node.restore(backup, reader, timeout).await();
         } catch (CompletionException e) {
+            GroupId group = node.group().orElse(null);
             if (e.getCause() instanceof IOException failure) {
-                throw failure;
+                throw GroupErrors.named(group, failure);
             }
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+            throw e.getCause() instanceof RuntimeException failure ? GroupErrors.named(group, failure) : e;
         } finally {
             reader.shutdown();
         }

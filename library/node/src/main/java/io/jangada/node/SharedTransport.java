@@ -14,12 +14,14 @@ import io.jangada.node.host.HostHeartbeats;
 import io.jangada.node.host.HostMembers;
 import io.jangada.node.host.HostedGroups;
 import io.jangada.node.host.LeaderPlacement;
+import io.jangada.node.host.PeriodicWorker;
 import io.jangada.node.thread.SharedThreads;
 import io.jangada.node.thread.WorkerRunner;
 import io.jangada.node.thread.WorkerThread;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
@@ -59,10 +61,10 @@ public final class SharedTransport implements AutoCloseable {
         SharedTransport shared = assemble(self, transport, timing, clock, new SecureRandom().nextLong());
         // The heartbeats have their own thread. If they waited for busy groups, all idle groups would start elections.
         shared.runners = List.of(
-                pool.threads.runnerFor(shared.groups, SharedThreads.Kind.LOOP, clock),
-                pool.threads.runnerFor(shared.groups.journal(), SharedThreads.Kind.DISK, clock),
-                pool.threads.runnerFor(shared.leaders, SharedThreads.Kind.LOOP, clock),
-                new WorkerThread(shared.heartbeats, clock, "jangada-" + self + "-heartbeats"));
+                pool.threads.runnerFor(new PeriodicWorker(shared.groups), SharedThreads.Kind.LOOP, clock),
+                pool.threads.runnerFor(shared.groups.journal(), SharedThreads.Kind.SHARED_LOG, clock),
+                pool.threads.runnerFor(new PeriodicWorker(shared.leaders), SharedThreads.Kind.LOOP, clock),
+                new WorkerThread(new PeriodicWorker(shared.heartbeats), clock, "jangada-" + self + "-heartbeats"));
         shared.runners.forEach(WorkerRunner::start);
         return shared;
     }
@@ -104,6 +106,13 @@ public final class SharedTransport implements AutoCloseable {
     public Runnable reclaimWith(LongUnaryOperator work) {
         groups.journal().reclaimWith(work);
         return groups.journal()::requestStep;
+    }
+
+    /**
+     * Makes the journal of the host pass the writes and syncs of each step to an executor, which must run them at once.
+     */
+    public void writeWith(Executor exclusively) {
+        groups.journal().writeWith(exclusively);
     }
 
     /** Returns the memory that the groups hold. */

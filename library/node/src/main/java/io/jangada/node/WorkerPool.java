@@ -9,8 +9,9 @@ import java.util.concurrent.Executor;
  * Threads that the nodes of several groups share in one process.
  *
  * <p>There are five kinds of threads, so that slow work does not block urgent work: for the protocol; for logs; for
- * writing snapshots; for the catch-up of followers; and for state machines and listeners. The pool adds threads of the
- * last three kinds while tasks wait and none completes, so slow groups do not stop the others.
+ * writing snapshots; for the catch-up of followers; and for state machines and listeners. Except for the protocol, the
+ * pool adds threads while tasks wait and none completes, so blocked groups do not stop the others. Quick state machines
+ * have separate threads, and so has the shared log of a host.
  *
  * <p>Thread-safe. Close the pool after its nodes.
  */
@@ -20,7 +21,8 @@ public final class WorkerPool implements AutoCloseable {
      * The number of threads of each kind; at least 1.
      *
      * @param loops the threads for the protocol
-     * @param disks the threads for the logs. Each sync blocks one of them. The state machines get as many.
+     * @param disks the threads for logs that are not shared. Each sync blocks one of them. The quick state machines get
+     *     as many, and so do the slow ones.
      * @param slow the threads that write snapshots. The catch-up of followers gets as many.
      */
     public record Sizes(int loops, int disks, int slow) {

@@ -65,6 +65,25 @@ class StatusListenersTest {
         assertThat(last().removed()).isTrue();
     }
 
+    /** The applier runs as soon as it has work, like a thread that interrupts the loop in the middle of a step. */
+    @Test
+    void theStatusShowsAChangeBeforeItsFutureCompletes() {
+        Worker applier = leader.workers().stream()
+                .filter(worker -> worker.roleName().equals("apply"))
+                .findFirst()
+                .orElseThrow();
+        applier.onWork(() -> applier.runOnce(group.nowNanos));
+        NodeId id = group.followerOf(leader).status().raft().self();
+        CompletableFuture<NodeStatus> after = leader.changeMembership(
+                        MembershipChange.of(new MembershipStep.Remove(id)), Duration.ofSeconds(5))
+                .thenApply(changed -> leader.status());
+        group.pass(1_000);
+        assertThat(after).isCompleted();
+        assertThat(after.join().raft().currentMembership().isMember(id)).isFalse();
+        assertThat(after.join().raft().commitIndex())
+                .isGreaterThanOrEqualTo(after.join().raft().membership().index());
+    }
+
     /** The background worker reads the log for followers, so it stops when the disk hangs. */
     @Test
     void aListenerDoesNotDependOnTheDisk() {

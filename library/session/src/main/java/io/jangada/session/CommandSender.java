@@ -2,6 +2,7 @@ package io.jangada.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.NodeFailedException;
@@ -9,6 +10,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SessionExpiredException;
+import io.jangada.api.internal.GroupErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -36,6 +38,9 @@ final class CommandSender<R> {
     /** The shortest useful attempt. A shorter one would time out before the node can report its outcome. */
     private static final long MIN_ATTEMPT_NANOS = 50_000_000;
 
+    /** The group that exceptions name; null unless the only node runs on a host. */
+    final @Nullable GroupId group;
+
     private final Proposer<R> proposer;
     private final boolean oneNode;
     private final SessionOptions options;
@@ -58,6 +63,8 @@ final class CommandSender<R> {
     CommandSender(Proposer<R> proposer, boolean oneNode, SessionOptions options, SessionClock clock) {
         this.proposer = proposer;
         this.oneNode = oneNode;
+        this.group =
+                proposer instanceof NodeProposer<R> local ? local.node().group().orElse(null) : null;
         this.options = requireNonNull(options, "options");
         this.clock = requireNonNull(clock, "clock");
     }
@@ -197,7 +204,7 @@ final class CommandSender<R> {
     /** Returns the action that reports the failure. The caller runs it after it has released the lock. */
     private Runnable failure(PendingCommand<R> command) {
         command.ended = true;
-        RaftException why = finalException(command);
+        RaftException why = GroupErrors.named(group, finalException(command));
         return () -> command.failed(why);
     }
 

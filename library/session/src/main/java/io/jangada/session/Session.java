@@ -7,6 +7,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SessionExpiredException;
+import io.jangada.api.internal.GroupErrors;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.TreeSet;
@@ -151,17 +152,25 @@ public final class Session<R> implements AutoCloseable {
      */
     public CompletableFuture<R> submit(byte[] command, Duration deadline) {
         requireNonNull(command, "command");
-        SessionOptions.require("deadline", requireNonNull(deadline, "deadline"));
+        try {
+            SessionOptions.require("deadline", requireNonNull(deadline, "deadline"));
+        } catch (IllegalArgumentException e) {
+            throw GroupErrors.named(sender.group, e);
+        }
         Submission submission;
         synchronized (lock) {
             if (closed || endReason != null) {
                 String why = endReason == null ? "Session " + id + " was closed. Open another session" : endReason;
-                return CompletableFuture.failedFuture(new SessionExpiredException(why, true));
+                return CompletableFuture.failedFuture(
+                        GroupErrors.named(sender.group, new SessionExpiredException(why, true)));
             }
             if (unanswered.size() >= options.maxInFlight()) {
-                return CompletableFuture.failedFuture(new OverloadedException("Session " + id + " has "
-                        + unanswered.size() + " commands in progress, and maxInFlight is " + options.maxInFlight()
-                        + ". Wait until one of them completes"));
+                return CompletableFuture.failedFuture(GroupErrors.named(
+                        sender.group,
+                        new OverloadedException("Session " + id + " has "
+                                + unanswered.size() + " commands in progress, and maxInFlight is "
+                                + options.maxInFlight()
+                                + ". Wait until one of them completes")));
             }
             submission = new Submission(nextSequence);
             unanswered.add(nextSequence);
@@ -231,12 +240,12 @@ public final class Session<R> implements AutoCloseable {
     }
 
     /** Ends this session, because the group does not have it. */
-    private SessionExpiredException expired(boolean mayHaveEffect) {
+    private RaftException expired(boolean mayHaveEffect) {
         String why = "Session " + id + " has expired: no command arrived from it for its time to live, or its group was"
                 + " founded again. Read whether commands without a reply took effect, then open another"
                 + " session";
         endWith(why);
-        return new SessionExpiredException(why, !mayHaveEffect);
+        return GroupErrors.named(sender.group, new SessionExpiredException(why, !mayHaveEffect));
     }
 
     private static IllegalStateException unexpected(SessionReply<?> reply) {
@@ -287,7 +296,7 @@ public final class Session<R> implements AutoCloseable {
                 session.keepAliveLater(session.keepAliveNanos);
                 result.complete(session);
             } else {
-                result.completeExceptionally(unexpected(reply));
+                result.completeExceptionally(GroupErrors.named(sender.group, unexpected(reply)));
             }
         }
 
@@ -329,13 +338,13 @@ public final class Session<R> implements AutoCloseable {
                 ended(sequence);
                 result.complete(done.result());
             } else if (reply instanceof SessionReply.Expired<R>) {
-                SessionExpiredException why = expired(earlierEffect);
+                RaftException why = expired(earlierEffect);
                 ended(sequence);
                 result.completeExceptionally(why);
             } else {
                 // The reply "stale" means that another client uses the identity of this session.
                 ended(sequence);
-                result.completeExceptionally(unexpected(reply));
+                result.completeExceptionally(GroupErrors.named(sender.group, unexpected(reply)));
             }
         }
 

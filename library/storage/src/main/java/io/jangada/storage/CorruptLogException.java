@@ -24,7 +24,7 @@ public final class CorruptLogException extends IOException {
     public CorruptLogException(String folder, String file, long offset, String problem) {
         super("log file " + file + " in " + folder + " is damaged at offset " + offset + ": " + problem
                 + ". An interrupted write cannot cause this, so votes or acknowledged entries may be lost. Keep the"
-                + " folder, check the disk, " + Remedies.REPLACE_NODE);
+                + " folder, check the disk, " + Remedies.replaceNode());
         this.file = file;
         this.offset = offset;
     }

@@ -151,6 +151,19 @@ public final class SharedLog implements Closeable {
         }
     }
 
+    /**
+     * Runs calls of several views while other threads cannot change the log. Otherwise each of these calls could wait
+     * for the syncs that create or remove other groups.
+     */
+    public void runExclusively(Runnable calls) {
+        lock.lock();
+        try {
+            calls.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Sets the callback that runs after each removal of a group, on the removing thread. */
     public void onRemoval(Runnable callback) {
         afterRemoval = requireNonNull(callback, "callback");

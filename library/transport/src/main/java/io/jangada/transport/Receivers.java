@@ -1,5 +1,7 @@
 package io.jangada.transport;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
@@ -51,7 +53,7 @@ final class Receivers {
         try {
             receiver.receive(frame.message());
         } catch (RuntimeException e) {
-            failed("message " + frame.message(), e);
+            failed(receiver, "message " + frame.message(), e);
         }
     }
 
@@ -67,7 +69,7 @@ final class Receivers {
                     announced.identities().keySet().stream().anyMatch(group -> receiver.equals(byGroup.get(group))));
             receiver.peerConnected(peer, connection.peerIncarnation(), announced.features());
         } catch (RuntimeException e) {
-            failed("new connection to node " + peer, e);
+            failed(receiver, "new connection to node " + peer, e);
         }
     }
 
@@ -75,7 +77,7 @@ final class Receivers {
         try {
             receiver.peerKnowsGroup(peer, false);
         } catch (RuntimeException e) {
-            failed("lost connection to node " + peer, e);
+            failed(receiver, "lost connection to node " + peer, e);
         }
     }
 
@@ -87,7 +89,7 @@ final class Receivers {
                 receiver.peerRefused(peer);
             }
         } catch (RuntimeException e) {
-            failed("refusal of node " + peer, e);
+            failed(receiver, "refusal of node " + peer, e);
         }
     }
 
@@ -101,17 +103,31 @@ final class Receivers {
         try {
             receiver.notSent(message);
         } catch (RuntimeException e) {
-            failed("dropped message " + message, e);
+            failed(receiver, "dropped message " + message, e);
         }
     }
 
     /** Logs the exception. The connection stays open, because other groups use it too. */
-    private void failed(String what, RuntimeException e) {
+    private void failed(MessageReceiver receiver, String what, RuntimeException e) {
         counters.receiverFailures.increment();
         throttle.log(
                 "receiver " + e,
                 1,
                 suffix -> LOG.error(
-                        "a receiver threw an exception on a {}; this is a bug in the receiver{}", what, suffix, e));
+                        inGroup(
+                                groupOf(receiver),
+                                "a receiver threw an exception on a {}; this is a bug in the receiver{}"),
+                        what,
+                        suffix,
+                        e));
+    }
+
+    /** Returns null if the receiver has been removed. Visits all groups, so only throttled code may call this. */
+    private @Nullable GroupId groupOf(MessageReceiver receiver) {
+        return byGroup.entrySet().stream()
+                .filter(entry -> entry.getValue().equals(receiver))
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElse(null);
     }
 }

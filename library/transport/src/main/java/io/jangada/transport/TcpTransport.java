@@ -199,7 +199,7 @@ public final class TcpTransport implements Transport {
         try {
             frame = OutgoingFrame.of(group, message);
         } catch (IllegalArgumentException e) {
-            dropUnencodable(message, e);
+            dropUnencodable(group, message, e);
             return;
         }
         if (frame.size() > context.config().limits().maxFrameBytes()) {
@@ -212,14 +212,15 @@ public final class TcpTransport implements Transport {
         link.send(frame);
     }
 
-    private void dropUnencodable(Message message, IllegalArgumentException why) {
+    private void dropUnencodable(GroupId group, Message message, IllegalArgumentException why) {
         context.counters().droppedTooLarge.increment();
         context.throttle()
                 .log(
                         "unencodable " + message.to(),
                         1,
                         suffix -> LOG.warn(
-                                "dropped a message for node {} that cannot be encoded: {}{}",
+                                "group {}: dropped a message for node {} that cannot be encoded: {}{}",
+                                group,
                                 message.to(),
                                 TransportContext.describe(why),
                                 suffix));
@@ -233,8 +234,10 @@ public final class TcpTransport implements Transport {
                         "large " + frame.message().to(),
                         1,
                         suffix -> LOG.warn(
-                                "dropped a message of {} bytes for node {}; at most {} are allowed: raise maxFrameBytes"
-                                        + " on all nodes, or lower maxAppendBytes, maxCommandBytes and maxChunkBytes{}",
+                                "group {}: dropped a message of {} bytes for node {}; at most {} are allowed: raise"
+                                        + " maxFrameBytes on all nodes, or lower maxAppendBytes, maxCommandBytes and"
+                                        + " maxChunkBytes{}",
+                                frame.group(),
                                 frame.size(),
                                 frame.message().to(),
                                 max,

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.tls.GuardedSslHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -80,7 +81,7 @@ final class TlsEndpoint implements AutoCloseable {
         if (!dialing) {
             engine.setNeedClientAuth(credentials.areVerified());
         }
-        SslHandler handler = new SslHandler(engine, executor);
+        SslHandler handler = new GuardedSslHandler(engine, executor);
         handler.setHandshakeTimeoutMillis(handshakeTimeoutMillis);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MILLIS);
         return handler;

@@ -16,11 +16,13 @@ import io.jangada.core.model.NodeId;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.tls.TlsFolder;
+import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
 import io.jangada.transport.x509.KeyedCertificate;
 import io.jangada.transport.x509.RevocationLists;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +30,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -247,6 +252,31 @@ class PeerTlsTest {
             log.awaitAny("cannot connect to node 1", "it needs a valid certificate of this node");
             assertThat(t1.stats().connectionsAccepted()).isZero();
             assertThat(t2.stats().connectionsOpened()).isZero();
+        }
+    }
+
+    /** With TLS 1.3, each further call of {@code startHandshake} sends a key update that requires an answer. */
+    @Test
+    void unreadAnswersToKeyUpdatesEndTheConnection() throws Exception {
+        SSLContext context =
+                TlsCredentials.read(files(certificate("n2"), AUTHORITY)).context();
+        InetSocketAddress address = Objects.requireNonNull(addresses.get(N1));
+        try (TcpTransport t1 = start(N1, good("n1"));
+                SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket()) {
+            socket.setReceiveBufferSize(4 << 10);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()));
+            new RawPeer(socket)
+                    .send(RawPeer.greeting(ConnectionKind.MESSAGES.code(), Net.CLUSTER.value(), N2, N1))
+                    .reply();
+            assertThat(t1.stats().connectionsAccepted()).isOne();
+            assertThatThrownBy(() -> {
+                        // The answers are larger than the buffers of the operating system.
+                        for (int i = 0; i < 400_000; i++) {
+                            socket.startHandshake();
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
+            log.awaitAny("connection of node 2", "key updates");
         }
     }
 

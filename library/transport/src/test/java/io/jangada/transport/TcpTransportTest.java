@@ -235,7 +235,9 @@ class TcpTransportTest {
             t1.send(new GroupId(2), heartbeat(N1, N2, 2));
             assertThat(other.nextMessage()).isEqualTo(heartbeat(N1, N2, 2));
             assertThat(t2.stats().receiverFailures()).isPositive();
-            assertThat(log.await("a receiver threw an exception")).startsWith("ERROR");
+            assertThat(log.await("a receiver threw an exception"))
+                    .startsWith("ERROR")
+                    .contains("group " + GROUP + ": ");
         }
     }
 
@@ -253,7 +255,8 @@ class TcpTransportTest {
             Message large = new AppendRequest(N1, N2, 1, 0, 0, List.of(Entry.command(1, 1, new byte[4_096])), 0);
             t1.send(GROUP, large);
             assertThat(t1.stats().droppedTooLarge()).isEqualTo(1);
-            assertThat(log.await("dropped a message of")).contains("at most 4096", "maxFrameBytes");
+            assertThat(log.await("dropped a message of"))
+                    .contains("group " + GROUP + ": ", "at most 4096", "maxFrameBytes");
             assertThatThrownBy(() -> t1.send(GROUP, heartbeat(N2, N1, 1)))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("cannot send a message of another node");

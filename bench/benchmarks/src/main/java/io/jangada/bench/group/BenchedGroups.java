@@ -128,7 +128,7 @@ public final class BenchedGroups implements BenchedNode {
         ClosedLoop loop = load.seconds() == 0
                 ? ClosedLoop.counted(target, clients, leaders.size())
                 : ClosedLoop.timed(target, clients, Duration.ofSeconds(load.seconds()));
-        return Load.Result.of(loop.await());
+        return Load.Result.of(loop.await(RETRY_LIMIT.multipliedBy(2).plusSeconds(load.seconds())));
     }
 
     /** Repeats a failed command, because leaders change under load and some libraries do not forward commands. */

@@ -37,6 +37,11 @@ public final class GroupScope implements AutoCloseable {
         }
     }
 
+    /** Returns whether this thread works for a group of a host. */
+    public static boolean isOnHost() {
+        return CURRENT.get() != null;
+    }
+
     /** Returns a message or its format, after the name of the current group if there is one. */
     public static String inGroup(String message) {
         return inGroup(CURRENT.get(), message);

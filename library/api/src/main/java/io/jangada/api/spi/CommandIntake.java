@@ -1,7 +1,9 @@
 package io.jangada.api.spi;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,4 +21,9 @@ public interface CommandIntake<R> extends RaftNode<R> {
      * @param timeout the time until the future fails; the node's request timeout if that is shorter
      */
     CompletableFuture<R> proposeOwned(byte[] command, Duration timeout);
+
+    /** Returns the group of this node if it runs on a host, so that exceptions can name it. The default is empty. */
+    default Optional<GroupId> group() {
+        return Optional.empty();
+    }
 }

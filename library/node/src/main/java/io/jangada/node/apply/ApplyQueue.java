@@ -37,7 +37,7 @@ final class ApplyQueue<R> {
     /** Restores a snapshot, unless the state machine has applied more than it contains. */
     record Install<R>(SnapshotMeta snapshot) implements Work<R> {}
 
-    private final Queue<Work<R>> queue = new MpscUnboundedAtomicArrayQueue<>(1024);
+    private final Queue<Work<R>> queue = new MpscUnboundedAtomicArrayQueue<>(64);
     /** Work that {@link #forEachRequest} took from the queue. It precedes the queue. */
     private final Deque<Work<R>> taken = new ArrayDeque<>();
 

@@ -30,6 +30,8 @@ public final class LoggedBackup {
     private final Storage log;
     private final long firstIndex;
     private final List<LoggedFile> files = new ArrayList<>();
+    /** The state machine may read on threads of its own. */
+    private volatile boolean unreadable;
 
     public LoggedBackup(Storage log, long firstIndex) {
         this.log = log;
@@ -83,6 +85,24 @@ public final class LoggedBackup {
     void requireComplete(Entry decision) {
         if (!ByteBuffer.wrap(decision.payload()).equals(ByteBuffer.wrap(decision(firstIndex)))) {
             throw Invariants.violated("entry " + decision + " does not decide the backup from index " + firstIndex);
+        }
+    }
+
+    /** Returns whether a read of the log has failed, which says nothing about the backup. */
+    boolean isUnreadable() {
+        return unreadable;
+    }
+
+    private byte[] payloadAt(long index) throws IOException {
+        try {
+            List<Entry> read = log.read(index, index, 1);
+            if (read.isEmpty()) {
+                throw new IOException("entry " + index + ", a piece of a backup, is not in the log");
+            }
+            return read.get(0).payload();
+        } catch (IOException | RuntimeException e) {
+            unreadable = true;
+            throw e;
         }
     }
 
@@ -142,11 +162,7 @@ public final class LoggedBackup {
         /** Returns false at the end. */
         private boolean fill() throws IOException {
             while (!piece.hasRemaining() && nextIndex <= toIndex) {
-                List<Entry> read = log.read(nextIndex, nextIndex, 1);
-                if (read.isEmpty()) {
-                    throw new IOException("entry " + nextIndex + ", a piece of a backup, is not in the log");
-                }
-                byte[] payload = read.get(0).payload();
+                byte[] payload = payloadAt(nextIndex);
                 piece = ByteBuffer.wrap(payload).position(contentStart(payload));
                 nextIndex++;
             }

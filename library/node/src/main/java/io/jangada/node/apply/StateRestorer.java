@@ -186,16 +186,25 @@ public final class StateRestorer {
             try {
                 undo(backup);
             } finally {
-                trial.verdict()
-                        .completeExceptionally(new IOException(
-                                "Cannot restore the backup: the state machine rejects it with " + e
-                                        + ". Use a backup of this application. The state of the group is unchanged",
-                                e));
+                trial.verdict().completeExceptionally(trialFailure(backup, e));
             }
             return;
         }
         undoAtNanos = ports.clock().nanoTime() + trial.holdNanos();
         trial.verdict().complete(null);
+    }
+
+    private static Exception trialFailure(LoggedBackup backup, Throwable cause) {
+        if (backup.isUnreadable()) {
+            return new SnapshotFailedException(
+                    "Cannot restore the backup: reading it from the log failed with " + cause
+                            + ". Check the disk of the leader, and retry. The state of the group is unchanged",
+                    cause);
+        }
+        return new IOException(
+                "Cannot restore the backup: the state machine rejects it with " + cause
+                        + ". Use a backup of this application. The state of the group is unchanged",
+                cause);
     }
 
     private @Nullable SnapshotMeta wayBack(LoggedBackup backup) {

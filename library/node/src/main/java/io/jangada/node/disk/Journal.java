@@ -38,7 +38,7 @@ public final class Journal implements Worker {
     private final Inbox<?> inbox;
     private final WriteTimer timer;
     private final Checkpoints checkpoints;
-    private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(1024);
+    private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(64);
     private volatile Runnable signal = () -> {};
     private volatile @Nullable Runnable whenSpaceIsLow;
     private volatile @Nullable WorkerRunner sharedRunner;
@@ -153,6 +153,11 @@ public final class Journal implements Worker {
         }
     }
 
+    /** Returns whether the latest step has written batches. */
+    boolean hasWritten() {
+        return lastWritten > 0;
+    }
+
     /** Runs the second half of a step, and returns the time of the next step. */
     long syncWritten(long nowNanos) {
         if (failed) {
@@ -180,7 +185,7 @@ public final class Journal implements Worker {
         failed = true;
         inbox.failed(
                 "the log could not be written, so this node acknowledges nothing more. Check the disk, then restart"
-                        + " the node",
+                        + (sharedRunner == null ? " the node" : " the host"),
                 cause);
     }
 

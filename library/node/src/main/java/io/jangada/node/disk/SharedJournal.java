@@ -5,9 +5,11 @@ import io.jangada.node.thread.Monitors;
 import io.jangada.node.thread.WorkerRunner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,12 @@ public final class SharedJournal implements Worker {
     /** Deadlines are rounded up to a multiple of this, so that the checkpoints of many groups share a sync. */
     private static final long GRID_NANOS = Checkpoints.DELAY_NANOS / 2;
 
+    /**
+     * The longest further delay of a checkpoint while other groups write. Their syncs prove the records of all groups
+     * durable, so the checkpoint adds only the commit index.
+     */
+    private static final long BUSY_DELAY_NANOS = 400_000_000;
+
     private record Alarm(long atNanos, Member member) {}
 
     private final Queue<Member> waiting = new ConcurrentLinkedQueue<>();
@@ -28,10 +36,19 @@ public final class SharedJournal implements Worker {
     private volatile Runnable signal = () -> {};
     private volatile LongUnaryOperator reclaim = nowNanos -> Long.MAX_VALUE;
 
+    private volatile Executor exclusively = Runnable::run;
+    /** The time at which the log counts as idle, unless another batch is written. */
+    private OptionalLong idleAtNanos = OptionalLong.empty();
+
     /** Sets the work that ends each step. It gets the time, and returns a deadline as {@link #runOnce} does. */
     public void reclaimWith(LongUnaryOperator work) {
         reclaim = work;
         requestStep();
+    }
+
+    /** Sets the executor for the writes and syncs of each step. It must run them on the calling thread. */
+    public void writeWith(Executor executor) {
+        exclusively = executor;
     }
 
     /** Makes the worker run a step. Thread-safe. */
@@ -45,13 +62,21 @@ public final class SharedJournal implements Worker {
 
     @Override
     public long runOnce(long nowNanos) {
-        while (!alarms.isEmpty() && nowNanos - alarms.element().atNanos() >= 0) {
+        while (!alarms.isEmpty() && nowNanos - dueNanos(alarms.element()) >= 0) {
             Alarm alarm = alarms.remove();
             if (alarm.member().alarmNanos == alarm.atNanos()) {
                 alarm.member().alarmNanos = Long.MAX_VALUE;
                 alarm.member().enqueue();
             }
         }
+        if (!waiting.isEmpty()) {
+            exclusively.execute(() -> runWaiting(nowNanos));
+        }
+        long alarmNanos = alarms.isEmpty() ? Long.MAX_VALUE : dueNanos(alarms.element());
+        return Math.min(alarmNanos, reclaim.applyAsLong(nowNanos));
+    }
+
+    private void runWaiting(long nowNanos) {
         // A member cannot queue itself again before it is entered, so this loop ends.
         for (Member member = waiting.poll(); member != null; member = waiting.poll()) {
             step.add(member);
@@ -59,14 +84,20 @@ public final class SharedJournal implements Worker {
         step.removeIf(member -> !member.enter());
         for (Member member : step) {
             member.journal.writeQueued(nowNanos);
+            if (member.journal.hasWritten()) {
+                idleAtNanos = OptionalLong.of(nowNanos + Checkpoints.DELAY_NANOS);
+            }
         }
         for (Member member : step) {
             setAlarm(member, member.journal.syncWritten(nowNanos));
             member.leave();
         }
         step.clear();
-        long alarmNanos = alarms.isEmpty() ? Long.MAX_VALUE : alarms.element().atNanos();
-        return Math.min(alarmNanos, reclaim.applyAsLong(nowNanos));
+    }
+
+    private long dueNanos(Alarm alarm) {
+        long untilIdleNanos = idleAtNanos.orElse(alarm.atNanos()) - alarm.atNanos();
+        return alarm.atNanos() + Math.max(0, Math.min(untilIdleNanos, BUSY_DELAY_NANOS));
     }
 
     /** Keeps an earlier alarm: an unnecessary step costs less than a new alarm after each step. */

@@ -1,6 +1,7 @@
 package io.jangada.node.disk;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
@@ -42,7 +43,7 @@ public final class WitnessSnapshots {
             if (Arrays.equals(content.readAllBytes(), MARK)) {
                 throw new IllegalArgumentException("Cannot start a state machine from the snapshot at index "
                         + newest.index() + ": a witness has written it, so it has no state. Start this node with"
-                        + " new Witness<>(), or add a new member with an empty folder");
+                        + " new Witness<>(), or " + GroupErrors.replaceMember());
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read the snapshot at index " + newest.index(), e);

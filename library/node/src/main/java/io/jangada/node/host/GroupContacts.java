@@ -6,6 +6,7 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,10 @@ final class GroupContacts {
     private long committedIdentity;
 
     private boolean anyWaiting;
+    /** True if a row of this group has changed on any host since the latest {@link #refresh}. */
+    private volatile boolean outdated = true;
+    /** The earliest of the times that the latest {@link #refresh} has passed on, or the time of that call. */
+    private long oldestNanos;
 
     GroupContacts(GroupId group, HostedGroups groups, HostHeartbeats heartbeats) {
         this.group = group;
@@ -78,6 +83,7 @@ final class GroupContacts {
             // A removed node gets no heartbeats, so it must not count those of the hosts.
             members = current.isMember(status.self()) ? current.members() : List.of();
             inContact.retainAll(members);
+            outdated = true;
         }
         long identity = current.identity() != 0 ? current.identity() : committedIdentity;
         if (status.membership().index() <= status.commitIndex()) {
@@ -90,12 +96,27 @@ final class GroupContacts {
         }
         row = next;
         inContact.clear();
+        outdated = true;
         groups.rowChanged();
         return true;
     }
 
-    /** Passes each member with contact and the time of the contact to the action. On a leader, also former members. */
+    /** Records that another host has changed its row of this group. Thread-safe. */
+    void rowChanged() {
+        outdated = true;
+    }
+
+    /**
+     * Passes each member with contact and the time of the contact to the action. On a leader, also former members. Does
+     * nothing while the rows are the same and the known contacts are younger than half an election timeout.
+     */
     void refresh(ObjLongConsumer<NodeId> action) {
+        long nowNanos = heartbeats.nanoTime();
+        if (!outdated && nowNanos - oldestNanos < timing().electionTimeoutMinNanos() / 2) {
+            return;
+        }
+        outdated = false;
+        oldestNanos = nowNanos;
         GroupRow own = row;
         anyWaiting = false;
         for (NodeId member : members) {
@@ -111,7 +132,9 @@ final class GroupContacts {
             }
             // The end of a contact wakes the loop, so that contact has lasted until the latest heartbeat.
             if (agrees || inContact.remove(member)) {
-                action.accept(member, host.heardAtNanos());
+                long heardAtNanos = host.heardAtNanos();
+                oldestNanos = heardAtNanos - oldestNanos < 0 ? heardAtNanos : oldestNanos;
+                action.accept(member, heardAtNanos);
             }
         }
         if (own != null && !former.isEmpty() && own.leader().equals(heartbeats.self())) {
@@ -164,6 +187,25 @@ final class GroupContacts {
     /** Returns whether a member runs but has another term or leader. It needs heartbeats of the group. */
     boolean anyWaiting() {
         return anyWaiting;
+    }
+
+    /**
+     * Returns the longest lag among the hosts of the voters that run without contact, or 0 if a majority has contact.
+     * Any of these voters can be necessary, because a faster one may be unable to vote.
+     */
+    long awaitedLagNanos() {
+        Membership current = membership;
+        if (!anyWaiting || Quorum.isMajority(current, node -> node.equals(heartbeats.self()) || has(node))) {
+            return 0;
+        }
+        long lagNanos = 0;
+        for (NodeId member : members) {
+            PeerHost host = heartbeats.peer(member);
+            if (host != null && host.row(group) != null && current.isVoter(member) && !has(member)) {
+                lagNanos = Math.max(lagNanos, host.lagNanos());
+            }
+        }
+        return lagNanos;
     }
 
     /** Returns the time of the latest heartbeat of the leader's host, if that host confirms the leader. Thread-safe. */

@@ -56,7 +56,8 @@ public final class GroupTransport implements Transport {
         journal.joinIfShared(groups.journal());
         leadership.attach(inbox);
         ApplyLag lag = new ApplyLag(appliedIndex, raft.status().lastIndex());
-        HostedLoop hosted = new HostedLoop(raft, contacts, leadership, lag, inbox, journal, reports, meter);
+        HostedLoop hosted =
+                new HostedLoop(raft, contacts, leadership, lag, groups.loopLag(), inbox, journal, reports, meter);
         groups.add(id, hosted);
         contacts.publish(raft.status());
         return hosted;

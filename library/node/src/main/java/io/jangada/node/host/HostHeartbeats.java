@@ -26,6 +26,9 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
+    /** A table costs time for each row. So after a change, it stays the same for one interval for this many rows. */
+    private static final int ROWS_PER_INTERVAL = 1_000;
+
     /** @param version the first version of the table with this policy */
     private record Announced(LeaderPolicy policy, long version) {}
 
@@ -45,6 +48,10 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     private volatile int leaders;
     private volatile long version;
     private long nextNanos;
+    private long nextTableNanos;
+    private long reportedLagNanos;
+    /** True if an error has interrupted the update of the table. */
+    private boolean incomplete;
 
     /** @param seed must differ between runs, so that no peer keeps the table of the previous run */
     public HostHeartbeats(
@@ -56,6 +63,7 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         this.groups = groups;
         this.version = (seed >>> 2) + 1;
         this.nextNanos = clock.nanoTime();
+        this.nextTableNanos = nextNanos;
     }
 
     /** Sets the hosts that share a group with this one. Thread-safe. */
@@ -154,10 +162,18 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     public long runOnce(long nowNanos) {
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + timing.heartbeatIntervalNanos();
-            if (groups.takeChange()) {
+            long lagNanos = groups.loopLag().nanos(nowNanos);
+            lagNanos = lagNanos < timing.heartbeatIntervalNanos() ? 0 : lagNanos;
+            // A rising lag needs no table of its own: it matters only in elections, and those change rows.
+            boolean recovered = lagNanos < reportedLagNanos / 2;
+            if (nowNanos - nextTableNanos >= 0 && (groups.takeChange() || recovered || incomplete)) {
+                reportedLagNanos = lagNanos;
+                incomplete = true;
                 updateTable();
+                incomplete = false;
+                nextTableNanos = nowNanos + pauseNanos(table.size(), timing);
             }
-            boolean alive = groups.loopsRun(nowNanos);
+            boolean alive = groups.loopLag().loopsRun(nowNanos);
             members.stream().filter(id -> !id.equals(self)).forEach(this::add);
             peers.forEach((id, peer) -> {
                 peer.expire(timing.electionTimeoutMinNanos(), nowNanos);
@@ -172,6 +188,15 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         return nextNanos;
     }
 
+    /**
+     * Returns the time for which a table stays the same. The followers of a new leader that is idle need its row before
+     * their timeout, so the next table follows within half of that.
+     */
+    static long pauseNanos(int rows, Timing timing) {
+        long intervalNanos = timing.heartbeatIntervalNanos();
+        return Math.min(rows / ROWS_PER_INTERVAL * intervalNanos, timing.electionTimeoutMinNanos() / 2 - intervalNanos);
+    }
+
     private void updateTable() {
         table = groups.table();
         withoutLeader = table.entrySet().stream()
@@ -184,7 +209,8 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         LeaderPolicy current = policy;
         // The fitness is read after the rows, so that no table offers a restarted group before it can lead.
         boolean fit = groups.reportFitness();
-        (current == LeaderPolicy.SPREADS && !fit ? LeaderPolicy.PASSIVE : current).addTo(table);
+        LeaderPolicy reported = current == LeaderPolicy.SPREADS && !fit ? LeaderPolicy.PASSIVE : current;
+        new HostRow(reported, reportedLagNanos).addTo(table);
         if (announced.policy() != current) {
             announced = new Announced(current, next);
         }

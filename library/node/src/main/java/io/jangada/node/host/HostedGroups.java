@@ -18,19 +18,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class HostedGroups implements Worker {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     private final HostMemory memory = new HostMemory();
     private final SharedJournal journal = new SharedJournal();
-    private volatile long nextNanos;
+    private final LoopLag loopLag;
+    private long nextNanos;
     private volatile boolean reportedFit;
     private long passes;
 
     public HostedGroups(long nowNanos) {
         nextNanos = nowNanos;
+        loopLag = new LoopLag(nowNanos);
     }
 
     public HostMemory memory() {
@@ -77,13 +78,9 @@ public final class HostedGroups implements Worker {
 
     /** Returns whether all running groups are fit to lead. {@link #takeChange} reports when the result is outdated. */
     boolean reportFitness() {
-        boolean fit = isFit();
+        boolean fit = !loopLag.isTooSlowToLead() && loops.values().stream().noneMatch(HostedLoop::isUnfitToLead);
         reportedFit = fit;
         return fit;
-    }
-
-    private boolean isFit() {
-        return loops.values().stream().noneMatch(HostedLoop::isUnfitToLead);
     }
 
     void rowChanged() {
@@ -111,29 +108,32 @@ public final class HostedGroups implements Worker {
         spaceLow.set(true);
     }
 
-    /** Returns whether the threads of the event loops make progress. This worker runs on them. */
-    boolean loopsRun(long nowNanos) {
-        return nowNanos - nextNanos < BLOCKED_NANOS;
+    /** Returns the lag of the threads of the event loops. This worker runs on them. */
+    LoopLag loopLag() {
+        return loopLag;
     }
 
     @Override
     public long runOnce(long nowNanos) {
+        long probeNanos = loopLag.probe(nowNanos);
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + INTERVAL_NANOS;
             boolean all = spaceLow.getAndSet(false);
             // The groups usually share a disk, so they take turns to measure it.
             long turn = passes++ % Math.max(1, loops.size());
+            boolean fit = !loopLag.isTooSlowToLead();
             for (HostedLoop loop : loops.values()) {
                 loop.check();
+                fit &= !loop.isUnfitToLead();
                 if (all || turn-- == 0) {
                     loop.measureSpace();
                 }
             }
-            if (isFit() != reportedFit) {
+            if (fit != reportedFit) {
                 rowChanged();
             }
         }
-        return nextNanos;
+        return Math.min(nextNanos, probeNanos);
     }
 
     @Override

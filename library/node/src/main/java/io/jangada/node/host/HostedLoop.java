@@ -4,6 +4,7 @@ import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.RoleName;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
@@ -27,6 +28,7 @@ final class HostedLoop extends LoopTimers {
     private final GroupContacts contacts;
     private final GroupLeadership leadership;
     private final ApplyLag lag;
+    private final LoopLag loopLag;
     private final Inbox<?> inbox;
     private final Journal journal;
     private final LoopReports reports;
@@ -39,7 +41,9 @@ final class HostedLoop extends LoopTimers {
      */
     private final long steadyDelayNanos;
 
-    private boolean steady;
+    /** The time by which the next tick is later than the core has asked. */
+    private long delayNanos;
+
     private volatile boolean idle;
     /** True if the disk hangs or has too little space. */
     private volatile boolean diskUnfit;
@@ -56,6 +60,7 @@ final class HostedLoop extends LoopTimers {
             GroupContacts contacts,
             GroupLeadership leadership,
             ApplyLag lag,
+            LoopLag loopLag,
             Inbox<?> inbox,
             Journal journal,
             LoopReports reports,
@@ -64,6 +69,7 @@ final class HostedLoop extends LoopTimers {
         this.contacts = contacts;
         this.leadership = leadership;
         this.lag = lag;
+        this.loopLag = loopLag;
         this.inbox = inbox;
         this.journal = journal;
         this.reports = reports;
@@ -103,21 +109,31 @@ final class HostedLoop extends LoopTimers {
         } else {
             idle = raft.checkIdle(contacts::has, nowNanos);
         }
-        steady = !idle
+        boolean steady = !idle
                 && overdueNanos < steadyDelayNanos
                 && !contacts.anyWaiting()
                 && raft.isSteady(contacts::has, nowNanos);
-        return overdueNanos >= 0 && !idle && !steady;
+        // Only these roles lose their progress by a timeout. A late answer to a pre-vote counts in the next round.
+        boolean awaitsAnswers = status.leads() || status.role() == RoleName.CANDIDATE;
+        long lagDelayNanos = loopLag.tickDelayNanos(awaitsAnswers ? contacts.awaitedLagNanos() : 0, nowNanos);
+        long wantedNanos = Math.max(steady ? steadyDelayNanos : 0, lagDelayNanos);
+        boolean due = !idle && overdueNanos >= wantedNanos;
+        // The lag may end soon, for example after a pause of the process. So a later turn looks at it again.
+        long longestNanos =
+                (due ? 0 : Math.max(0, overdueNanos)) + contacts.timing().electionTimeoutMaxNanos();
+        delayNanos = Math.min(wantedNanos, longestNanos);
+        return due;
     }
 
     @Override
     public long turnEnded(RaftStatus status) {
         runningTurn = 0;
+        loopLag.turnEnded();
         if (contacts.publish(status)) {
             return raft.nextDeadline();
         }
         if (!idle) {
-            return raft.nextDeadline() + (steady ? steadyDelayNanos : 0);
+            return raft.nextDeadline() + delayNanos;
         }
         return Math.min(
                 meter.deadlineNanos(), status.leads() ? raft.nextDeadline() + ROUND_INTERVAL_NANOS : Long.MAX_VALUE);
@@ -160,8 +176,9 @@ final class HostedLoop extends LoopTimers {
         return (diskUnfit || lag.lags()) && row() != null;
     }
 
-    /** Makes the loop run a turn. Thread-safe. */
+    /** Makes the loop run a turn that reads the rows of the other hosts. Thread-safe. */
     void wake() {
+        contacts.rowChanged();
         inbox.wake();
     }
 

@@ -21,7 +21,7 @@ final class PeerHost {
     /** Empty while the host is silent. */
     private volatile Map<Long, GroupRow> table = Map.of();
 
-    private volatile LeaderPolicy policy = LeaderPolicy.PASSIVE;
+    private volatile HostRow hostRow = HostRow.ABSENT;
     private volatile int leaders;
     private volatile long heardAtNanos;
     private long version;
@@ -45,7 +45,11 @@ final class PeerHost {
     }
 
     LeaderPolicy policy() {
-        return policy;
+        return hostRow.policy();
+    }
+
+    long lagNanos() {
+        return hostRow.lagNanos();
     }
 
     /** Returns the number of groups that the host leads. */
@@ -100,7 +104,7 @@ final class PeerHost {
         Map<Long, GroupRow> previous = table;
         version = newVersion;
         table = next;
-        policy = LeaderPolicy.in(next);
+        hostRow = HostRow.in(next);
         leaders = leadersIn(next, id);
         next.forEach((group, row) -> {
             if (!row.equals(previous.get(group))) {

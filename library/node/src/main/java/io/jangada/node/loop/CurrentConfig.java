@@ -78,7 +78,8 @@ public final class CurrentConfig {
         requireStableLeader(next.timing(), raft().timing());
         if (next.snapshotLimits().maxChunkBytes() > maxChunkBytes) {
             throw new IllegalArgumentException(inGroup("Cannot raise maxChunkBytes above " + maxChunkBytes
-                    + ": the connections were sized for this value. Restart all nodes with the new one"));
+                    + ": the connections were sized for this value. Restart all " + (hosted ? "hosts" : "nodes")
+                    + " with the new one"));
         }
         config = changed;
         listener.accept(changed);

@@ -156,10 +156,10 @@ public final class LoopReports {
     private void reportRemoval(RaftStatus current) {
         LOG.warn(
                 inGroup("node {} was removed from its group, and rejects all requests. The last members"
-                        + " that it knows are {}. Stop this node; to add the machine again, delete its data"
-                        + " folder and give it a new node id"),
+                        + " that it knows are {}. {}"),
                 current.self(),
-                RequestErrors.otherMembers(current));
+                RequestErrors.otherMembers(current),
+                RequestErrors.afterRemoval());
         observers.publish(new NodeEvent.Removed(current.membership()));
     }
 

@@ -65,7 +65,6 @@ public final class NodeLoop<R> implements Worker {
     private final Redelivery<R> redelivery;
     private final RestoreDriver restores;
     private final TimeEntries times;
-    private final Effects effects = new Effects();
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
     private RaftStatus raftStatus;
@@ -263,13 +262,14 @@ public final class NodeLoop<R> implements Worker {
                 return;
             }
             List<Message> run = inbox.pollRunOf(message);
+            Effects effects = new Effects();
             long nowNanos = clock.nanoTime();
             if (run.isEmpty()) {
                 raft.receive(message, nowNanos, effects);
             } else {
                 raft.receiveAll(run, nowNanos, effects);
             }
-            carryOut(nowNanos);
+            carryOut(effects, nowNanos);
             Message content = ReplicaMessage.unwrap(message);
             meter.messageHandled(content, nowNanos);
             reports.received(content, raftStatus, nowNanos);
@@ -280,31 +280,32 @@ public final class NodeLoop<R> implements Worker {
     void step(Event event) {
         if (failure == null) {
             long nowNanos = clock.nanoTime();
+            Effects effects = new Effects();
             raft.step(event, nowNanos, effects);
-            carryOut(nowNanos);
+            carryOut(effects, nowNanos);
         }
     }
 
-    private void carryOut(long nowNanos) {
+    /** Each step has new effects, because writes to old objects cost the garbage collector more than new objects. */
+    private void carryOut(Effects effects, long nowNanos) {
         String stop = effects.stop();
         if (stop != null) {
             // Carry out nothing of this step: its messages may depend on state that the node must not use.
-            effects.clear();
             fail(stop, new IllegalStateException(stop));
             return;
         }
+        RaftStatus previous = raftStatus;
+        raftStatus = raft.status();
+        // Before the effects, so that the caller of a request that they complete sees its result in the status.
+        status.update(statusOf(Health.RUNNING));
         executor.execute(effects, nowNanos);
-        effects.clear();
-        statusChanged(raft.status());
+        statusChanged(previous, raftStatus);
     }
 
-    private void statusChanged(RaftStatus current) {
-        RaftStatus previous = raftStatus;
+    private void statusChanged(RaftStatus previous, RaftStatus current) {
         boolean leadershipChanged = current.term() != previous.term()
                 || current.role() != previous.role()
                 || !current.leader().equals(previous.leader());
-        raftStatus = current;
-        status.update(statusOf(Health.RUNNING));
         if (leadershipChanged) {
             LOG.info(
                     inGroup("node {} is {} in term {}, leader {}"),

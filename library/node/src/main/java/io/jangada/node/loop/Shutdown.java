@@ -2,6 +2,7 @@ package io.jangada.node.loop;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.internal.GroupScope;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
@@ -102,7 +103,7 @@ final class Shutdown<R> {
         CompletableFuture<Boolean> written = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
-                    journal.writeLastCheckpoint();
+                    GroupScope.run(callbacks.group(), journal::writeLastCheckpoint);
                     written.complete(true);
                 },
                 "jangada-" + self + "-checkpoint");

@@ -2,6 +2,7 @@ package io.jangada.node.observe;
 
 import static io.jangada.api.internal.GroupScope.inGroup;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.spi.Clock;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class Meters {
     private static final Logger LOG = LoggerFactory.getLogger(Meters.class);
 
     private final Clock clock;
+    private final @Nullable GroupId group;
     /** Replaced at each change, and never modified. */
     private volatile MetricsListener[] listeners = {};
 
@@ -29,8 +31,15 @@ public final class Meters {
     /** The latest restored snapshot. The first one is often restored before a listener can be added. */
     private record Restored(long bytes, long nanos) {}
 
+    /** Creates the meters of a node that runs on no host. */
     public Meters(Clock clock) {
+        this(clock, null);
+    }
+
+    /** @param group the group that log lines name. The shared journal of a host calls listeners outside its scope */
+    public Meters(Clock clock, @Nullable GroupId group) {
         this.clock = clock;
+        this.group = group;
     }
 
     public synchronized void add(MetricsListener listener) {
@@ -161,7 +170,7 @@ public final class Meters {
     /** Removes the listener, because the next call would probably fail too. */
     private void failed(MetricsListener listener, Throwable cause) {
         remove(listener);
-        LOG.warn(inGroup("the metrics listener {} threw an exception and gets no more calls"), listener, cause);
+        LOG.warn(inGroup(group, "the metrics listener {} threw an exception and gets no more calls"), listener, cause);
     }
 
     synchronized void restored(long bytes, long nanos) {

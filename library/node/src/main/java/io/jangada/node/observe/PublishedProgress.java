@@ -26,7 +26,9 @@ public final class PublishedProgress {
     public boolean update(Raft raft, boolean leads, long nowNanos) {
         if (!leads) {
             boolean changed = !latest.isEmpty();
-            latest = List.of();
+            if (changed) {
+                latest = List.of();
+            }
             return changed;
         }
         if (latest.isEmpty() || nowNanos - publishedAtNanos >= intervalNanos) {

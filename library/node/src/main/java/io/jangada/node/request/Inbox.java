@@ -71,7 +71,7 @@ public final class Inbox<R> {
     private final Queue<Request.Read<?>> reads;
     private final Queue<GroupOperation> operations = new MpscAtomicArrayQueue<>(MAX_OPERATIONS);
     private final Queue<Message> messages;
-    private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(256);
+    private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(64);
     private final int capacity;
     private final GroupMemory memory;
     /** The number of commands in queued batches. */

@@ -105,6 +105,7 @@ public final class OpenChanges {
             return;
         }
         NodeId missingVoter = NodeId.NONE;
+        NodeId keptVoter = NodeId.NONE;
         for (MembershipStep step : change.change.steps()) {
             boolean addsVoter = step instanceof MembershipStep.AddVoter || step instanceof MembershipStep.Replace;
             if (addsVoter && current.promotions().containsKey(step.node())) {
@@ -113,10 +114,18 @@ public final class OpenChanges {
             if (addsVoter && !current.voters().contains(step.node())) {
                 missingVoter = step.node();
             }
+            if (step instanceof MembershipStep.Replace replace && current.isVoter(replace.leaving())) {
+                keptVoter = replace.leaving();
+            }
         }
-        if (missingVoter.isNone()) {
+        if (missingVoter.isNone() && keptVoter.isNone()) {
             open.remove(change.id);
             finished.add(new Request.AppliedChange(change, latest));
+        } else if (missingVoter.isNone()) {
+            fail(
+                    change,
+                    new OutcomeUnknownException("the new member votes, but another change kept node " + keptVoter
+                            + " as a voter" + ADVICE));
         } else if (current.isLearner(missingVoter)) {
             fail(change, new ChangeRefusedException(ChangeRefusal.CATCH_UP_FAILED));
         } else {

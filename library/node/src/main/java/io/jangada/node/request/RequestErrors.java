@@ -8,6 +8,8 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
+import io.jangada.api.internal.GroupErrors;
+import io.jangada.api.internal.GroupScope;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -60,14 +62,26 @@ public final class RequestErrors {
     public static String removed(RaftStatus status) {
         return "node " + status.self() + " was removed from its group. The last members that it knows are "
                 + otherMembers(status)
-                + ". Use one of them. To add this machine again, delete its data folder and give it a new node id";
+                + ". Use one of them. " + afterRemoval();
+    }
+
+    /** Returns what to do with the removed node of the calling thread. */
+    public static String afterRemoval() {
+        return GroupScope.isOnHost()
+                ? "Call RaftHost.remove for this group to delete the replica. To add it again, start it with join()"
+                : "Stop this node; to add the machine again, delete its data folder and give it a new node id";
     }
 
     public static String rejected(NodeId self, NodeId peer) {
+        String advice = GroupScope.isOnHost()
+                ? "To add this host to that group, " + GroupErrors.NEW_REPLICA + ". Only if the host has lost the data"
+                        + " of all its groups, replace it in each group by a host with another id. If node " + peer
+                        + " belongs to an unrelated group, correct its address or the id of the group"
+                : "If the data of node " + self + " was lost, remove it from that group, and add a node with a new id,"
+                        + " an empty folder and join(). If node " + peer
+                        + " belongs to an unrelated group, correct its address or its data folder";
         return "node " + self + " does not found a group: its data is empty, but node " + peer
-                + " belongs to an existing group that does not have it as a member with this data. If the data of node "
-                + self + " was lost, remove it from that group, and add a node with a new id, an empty folder and"
-                + " join(). If node " + peer + " belongs to an unrelated group, correct its address or its data folder";
+                + " belongs to an existing group that does not have it as a member with this data. " + advice;
     }
 
     public static NotLeaderException witness(RaftStatus status) {

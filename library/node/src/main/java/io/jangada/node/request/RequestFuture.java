@@ -2,6 +2,7 @@ package io.jangada.node.request;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.error.RaftException;
+import io.jangada.api.internal.GroupScope;
 import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.UserCalls;
 import java.util.concurrent.CompletableFuture;
@@ -44,16 +45,18 @@ public final class RequestFuture<T> extends CompletableFuture<T> {
     public <U> CompletableFuture<U> newIncompleteFuture() {
         RequestFuture<U> derived = new RequestFuture<>();
         derived.completingCalls = completingCalls;
+        derived.group = group;
         return derived;
     }
 
     private void requireOtherThread() {
         UserCalls calls = completingCalls;
         if (calls != null && !isDone() && calls.isIn(Thread.currentThread())) {
-            throw new IllegalStateException(
+            throw new IllegalStateException(GroupScope.inGroup(
+                    group,
                     "a callback, query or state machine cannot wait for its node: it runs on the"
                             + " thread that applies commands, which completes this future. Use thenCompose instead of"
-                            + " join, or wait on another thread");
+                            + " join, or wait on another thread"));
         }
     }
 

@@ -10,20 +10,28 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the steps of one worker, one at a time. A signal during a step causes another step. */
 final class PooledRunner implements WorkerRunner {
+    private static final long SLOW_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final Worker worker;
     private final Executor executor;
+    private final Executor slowExecutor;
     private final ScheduledExecutorService timer;
     private final Clock clock;
     private boolean queued;
     private boolean signalled;
     private boolean stopping;
+    /** The duration of the latest step, or half of the previous value if that is more. */
+    private long recentNanos;
+
     private @Nullable Thread running;
     private @Nullable ScheduledFuture<?> alarm;
     private long alarmAtNanos;
 
-    PooledRunner(Worker worker, Executor executor, ScheduledExecutorService timer, Clock clock) {
+    /** @param slowExecutor runs the steps after a slow one, so that they do not delay quick workers */
+    PooledRunner(Worker worker, Executor executor, Executor slowExecutor, ScheduledExecutorService timer, Clock clock) {
         this.worker = worker;
         this.executor = executor;
+        this.slowExecutor = slowExecutor;
         this.timer = timer;
         this.clock = clock;
     }
@@ -40,7 +48,7 @@ final class PooledRunner implements WorkerRunner {
         }
         if (running == null) {
             queued = true;
-            executor.execute(this::run);
+            (recentNanos >= SLOW_STEP_NANOS ? slowExecutor : executor).execute(this::run);
         } else {
             signalled = true;
         }
@@ -58,14 +66,16 @@ final class PooledRunner implements WorkerRunner {
         // User code may have interrupted this thread. That must not affect a custom store or other user code.
         boolean unused = Thread.interrupted();
         long deadlineNanos = Long.MAX_VALUE;
+        long startNanos = clock.nanoTime();
         try {
-            deadlineNanos = worker.runOnce(clock.nanoTime());
+            deadlineNanos = worker.runOnce(startNanos);
         } finally {
-            ended(deadlineNanos);
+            ended(deadlineNanos, clock.nanoTime() - startNanos);
         }
     }
 
-    private synchronized void ended(long deadlineNanos) {
+    private synchronized void ended(long deadlineNanos, long stepNanos) {
+        recentNanos = Math.max(stepNanos, recentNanos / 2);
         running = null;
         notifyAll();
         if (signalled) {

@@ -23,10 +23,13 @@ public final class SharedThreads {
     /** The kinds of work. Each has its own threads, so that slow work does not block urgent work. */
     public enum Kind {
         LOOP,
+        SHARED_LOG,
         DISK,
         SNAPSHOT,
         CATCH_UP,
-        USER
+        USER,
+        /** State machines whose recent steps were slow. Listeners share their threads. */
+        SLOW_USER
     }
 
     private static final int MAX_THREADS = 1_024;
@@ -52,10 +55,12 @@ public final class SharedThreads {
     public static SharedThreads start(String name, WorkerPool.Sizes sizes) {
         SharedThreads pool = new SharedThreads(name, sizes.disks());
         pool.addThreads(Kind.LOOP, name + "-loop", sizes.loops());
-        pool.addThreads(Kind.DISK, name + "-disk", sizes.disks());
+        pool.executors.put(Kind.SHARED_LOG, pool.growing(name + "-log", 1, CHECK_MILLIS));
+        pool.executors.put(Kind.DISK, pool.growing(name + "-disk", sizes.disks(), CHECK_MILLIS));
         pool.executors.put(Kind.SNAPSHOT, pool.growing(name + "-snapshot", sizes.slow(), SLOW_CHECK_MILLIS));
         pool.executors.put(Kind.CATCH_UP, pool.growing(name + "-catch-up", sizes.slow(), SLOW_CHECK_MILLIS));
-        pool.executors.put(Kind.USER, pool.userCode);
+        pool.executors.put(Kind.USER, pool.growing(name + "-user-quick", sizes.disks(), CHECK_MILLIS));
+        pool.executors.put(Kind.SLOW_USER, pool.userCode);
         return pool;
     }
 
@@ -99,7 +104,9 @@ public final class SharedThreads {
     }
 
     public WorkerRunner runnerFor(Worker worker, Kind kind, Clock clock) {
-        return new PooledRunner(worker, requireNonNull(executors.get(kind)), timer, clock);
+        Executor executor = requireNonNull(executors.get(kind));
+        Executor slow = requireNonNull(executors.get(kind == Kind.USER ? Kind.SLOW_USER : kind));
+        return new PooledRunner(worker, executor, slow, timer, clock);
     }
 
     /** Returns the executor for listeners and callbacks. */

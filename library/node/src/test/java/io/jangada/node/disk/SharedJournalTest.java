@@ -62,6 +62,35 @@ class SharedJournalTest implements Clock {
         assertThat(calls).containsExactly("checkpoint a", "checkpoint b", "sync a", "sync b");
     }
 
+    @Test
+    void aCheckpointWaitsWhileOtherGroupsWriteButNotForEver() {
+        started("quiet").submit(batch());
+        Journal busy = started("busy");
+        while (!calls.contains("checkpoint quiet") && nowNanos < 1_000 * MILLIS) {
+            busy.submit(batch());
+            shared.runOnce(nowNanos);
+            nowNanos += 10 * MILLIS;
+        }
+
+        assertThat(nowNanos).isBetween(400 * MILLIS, 500 * MILLIS);
+    }
+
+    /** Otherwise each call could wait for the syncs of groups that are being created. */
+    @Test
+    void aStepHasTheLogForAllItsWritesAndSyncs() {
+        shared.writeWith(step -> {
+            calls.add("lock");
+            step.run();
+            calls.add("unlock");
+        });
+        started("a").submit(batch());
+        started("b").submit(batch());
+
+        shared.runOnce(nowNanos);
+
+        assertThat(calls).containsExactly("lock", "write a", "write b", "sync a", "sync b", "unlock");
+    }
+
     private record RecordingLog(String name, List<String> calls) implements Storage {
         @Override
         public boolean sharesSync() {

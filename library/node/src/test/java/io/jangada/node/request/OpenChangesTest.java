@@ -140,6 +140,18 @@ class OpenChangesTest {
         assertThat(Outcome.failureOf(change.future)).isInstanceOf(OutcomeUnknownException.class);
     }
 
+    /** Callers delete the old member's data when the future completes. */
+    @Test
+    void aReplacementFailsIfAnotherChangeHasKeptTheOldVoter() {
+        GroupOperation.Change change = appendedAt10(new MembershipStep.Replace(C, MemberInfo.UNKNOWN, B));
+        assertThat(committed(10, promotingC(), 4)).isEmpty();
+        assertThat(committed(30, membership(List.of(B, C), List.of(), List.of()), 4))
+                .isEmpty();
+        assertThat(Outcome.failureOf(change.future))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("node 2 as a voter");
+    }
+
     @Test
     void anEntryOfAnotherTermAtTheSameIndexLeavesTheOutcomeUnknown() {
         GroupOperation.Change change = appendedAt10(addVoterC());

@@ -5,12 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.Worker;
 import io.jangada.node.WorkerPool;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A pool gives each worker the same guarantees as a thread of its own: one step at a time, no lost signals, exact
@@ -122,6 +131,62 @@ class SharedThreadsTest {
         worker.signal.run();
         await(steps);
         assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(5 * MILLISECOND);
+        end(runner);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED_LOG", "DISK"})
+    void aBlockedCustomLogDoesNotBlockOtherLogs(SharedThreads.Kind kind) {
+        CountDownLatch blocks = new CountDownLatch(1);
+        CountDownLatch otherRan = new CountDownLatch(1);
+        WorkerRunner blocked = start(SharedThreads.Kind.DISK, () -> {
+            blocks.countDown();
+            await(otherRan);
+        });
+        await(blocks);
+
+        WorkerRunner other = start(kind, otherRan::countDown);
+
+        await(otherRan);
+        end(blocked);
+        end(other);
+    }
+
+    private WorkerRunner start(SharedThreads.Kind kind, Runnable step) {
+        WorkerRunner runner = pool.runnerFor(workerOf(step), kind, System::nanoTime);
+        runner.start();
+        return runner;
+    }
+
+    private static Scripted workerOf(Runnable step) {
+        return new Scripted() {
+            @Override
+            public long runOnce(long nowNanos) {
+                step.run();
+                return Long.MAX_VALUE;
+            }
+        };
+    }
+
+    @Test
+    void aStateMachineLeavesTheThreadsOfQuickOnesWhileItIsSlow() throws InterruptedException {
+        AtomicLong clock = new AtomicLong();
+        Queue<Long> stepMillis = new ConcurrentLinkedQueue<>(List.of(1L, 30L, 1L, 1L, 1L));
+        BlockingQueue<Boolean> quickThreads = new LinkedBlockingQueue<>();
+        Scripted worker = workerOf(() -> {
+            clock.addAndGet(stepMillis.remove() * MILLISECOND);
+            quickThreads.add(Thread.currentThread().getName().contains("quick"));
+        });
+        WorkerRunner runner = pool.runnerFor(worker, SharedThreads.Kind.USER, clock::get);
+        runner.start();
+
+        List<Boolean> seen = new ArrayList<>(List.of(quickThreads.take()));
+        while (!stepMillis.isEmpty()) {
+            worker.signal.run();
+            seen.add(quickThreads.take());
+        }
+
+        assertThat(seen).containsExactly(true, true, false, false, true);
         end(runner);
     }
 

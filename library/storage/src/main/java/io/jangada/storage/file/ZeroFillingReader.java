@@ -1,5 +1,7 @@
 package io.jangada.storage.file;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import java.io.IOException;
@@ -63,7 +65,7 @@ public final class ZeroFillingReader {
         }
         if (count > 0) {
             LOG.warn(
-                    "{} blocks at or after offset {} are unreadable in {}: {}",
+                    inGroup("{} blocks at or after offset {} are unreadable in {}: {}"),
                     count,
                     position,
                     disk.location(),

@@ -1,5 +1,8 @@
 package io.jangada.storage.log;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.Promised;
 import io.jangada.storage.StorageRefusedException;
@@ -70,7 +73,10 @@ public final class LogFolder {
         if (folder != null
                 && !PrivateFiles.restrictFolder(
                         folder, name -> FileNames.foreignIn(List.of(name)).isEmpty())) {
-            LOG.warn("other users may be able to read the log in {}. Restrict it: chmod -R go= {}", folder, folder);
+            LOG.warn(
+                    inGroup("other users may be able to read the log in {}. Restrict it: chmod -R go= {}"),
+                    folder,
+                    folder);
         }
     }
 
@@ -180,8 +186,8 @@ public final class LogFolder {
                 disk.location(),
                 found + " but no file " + FileNames.IDENTITY,
                 "both or neither",
-                "The identity file is lost. Restore that file from a backup of this folder, or give the node an empty"
-                        + " folder and a new identity.");
+                "The identity file is lost. Restore that file from a backup of this folder, or "
+                        + GroupErrors.replaceMember() + ".");
     }
 
     /** Returns whether the segment contains data. Without an intact header, any byte except 0 counts. */

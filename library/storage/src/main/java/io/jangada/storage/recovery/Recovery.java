@@ -1,5 +1,6 @@
 package io.jangada.storage.recovery;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
@@ -206,7 +207,7 @@ public final class Recovery {
         allocator.neverReuse(scan.unreadable());
         for (SegmentFile segment : used) {
             if (segment.needsRepair()) {
-                LOG.warn("{} in {}: repairing a damaged copy of the header", segment.name(), disk.location());
+                LOG.warn(inGroup("{} in {}: repairing a damaged copy of the header"), segment.name(), disk.location());
                 segment.repair(disk);
             }
         }
@@ -283,8 +284,8 @@ public final class Recovery {
         }
         if (state.promised().certain().index() == 0) {
             LOG.info(
-                    "the last write to {} is incomplete, as after a power failure. It counts as not"
-                            + " acknowledged: the log ends with entry {} instead of {}",
+                    inGroup("the last write to {} is incomplete, as after a power failure. It counts as not"
+                            + " acknowledged: the log ends with entry {} instead of {}"),
                     log,
                     state.lastIndex(),
                     state.promised().possible().index());
@@ -294,9 +295,9 @@ public final class Recovery {
                 .map(part -> part.firstIndex() + ".." + part.lastIndex())
                 .collect(Collectors.joining(", "));
         LOG.warn(
-                "{} is damaged: entries after {} are missing, although it had entries up to {}. Intact"
+                inGroup("{} is damaged: entries after {} are missing, although it had entries up to {}. Intact"
                         + " entries after gaps: {}. The node votes as if it had all entries, and fetches the missing"
-                        + " ones from other members",
+                        + " ones from other members"),
                 log,
                 state.lastIndex(),
                 Math.max(state.lastIndex(), state.promised().certain().index()),

@@ -1,5 +1,7 @@
 package io.jangada.storage.recovery;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.core.model.Promised;
 import io.jangada.storage.CorruptLogException;
 import io.jangada.storage.disk.Disk;
@@ -155,7 +157,7 @@ final class RecoveryScan<R extends RecordReplay> {
     private void start(SegmentFile segment) throws IOException {
         SegmentHeader header = segment.header();
         if (header == null) {
-            LOG.warn("{} in {} has no intact header: {}", segment.name(), disk.location(), segment.defect());
+            LOG.warn(inGroup("{} in {} has no intact header: {}"), segment.name(), disk.location(), segment.defect());
         }
         String contradiction = replay.startSegment(header);
         if (!contradiction.isEmpty()) {
@@ -183,7 +185,7 @@ final class RecoveryScan<R extends RecordReplay> {
             if (next == null) {
                 throw e;
             }
-            LOG.warn("cannot read {} in {}: {}", segment.name(), disk.location(), e.getMessage());
+            LOG.warn(inGroup("cannot read {} in {}: {}"), segment.name(), disk.location(), e.getMessage());
         }
         if (next == null) {
             requireLast(segment, sequenceBefore);
@@ -264,8 +266,8 @@ final class RecoveryScan<R extends RecordReplay> {
         long from = damagedFrom >= 0 ? damagedFrom : end.offset();
         if (lost) {
             LOG.warn(
-                    "{} in {}: records from number {} on are missing or damaged at offset {}; the next header has"
-                            + " number {}",
+                    inGroup("{} in {}: records from number {} on are missing or damaged at offset {}; the next"
+                            + " header has number {}"),
                     segment.name(),
                     disk.location(),
                     replay.nextSequence(),

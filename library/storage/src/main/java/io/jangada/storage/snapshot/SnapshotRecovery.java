@@ -151,7 +151,7 @@ public final class SnapshotRecovery {
         IOException refusal = new CorruptSnapshotException(
                 damaged,
                 "The log starts after entry " + logBase + ", and " + other + ". Keep the folder, check the disk, "
-                        + Remedies.REPLACE_NODE);
+                        + Remedies.replaceNode());
         return new MissingSnapshot(refusal, headerOf(damagedSnapshot));
     }
 
@@ -162,7 +162,7 @@ public final class SnapshotRecovery {
                         "a log that starts after entry " + logBase + ", and "
                                 + (newest == 0 ? "no snapshot" : "no snapshot after that of entry " + newest),
                         "a snapshot of that entry or a later one",
-                        "A snapshot file is lost: " + Remedies.REPLACE_NODE),
+                        "A snapshot file is lost: " + Remedies.replaceNode()),
                 null);
     }
 
@@ -193,7 +193,8 @@ public final class SnapshotRecovery {
                 return incoming;
             }
             incoming.close();
-        } catch (SnapshotFormatException e) {
+        } catch (IOException e) {
+            // Continuing writes to the file. A full disk must not prevent the start: the other node sends it again.
             LOG.info(inGroup("deleting {} in {}: {}"), FileNames.SNAPSHOT_INCOMING, disk.location(), e.getMessage());
         }
         disk.delete(FileNames.SNAPSHOT_INCOMING);

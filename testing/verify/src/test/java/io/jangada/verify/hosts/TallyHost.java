@@ -143,6 +143,8 @@ public final class TallyHost {
 
     /** Replaces a voter, unless an earlier order with an unknown outcome has done so. */
     private boolean replace(GroupId group, int from, int to) {
+        // After a restart, this node may have missed the previous move, whose reverse would then seem finished.
+        node(group).readBarrier().join();
         RaftStatus status = node(group).status().raft();
         Membership members = status.currentMembership();
         if (status.commitIndex() >= status.membership().index()
@@ -152,7 +154,9 @@ public final class TallyHost {
             return false;
         }
         MembershipStep step = new MembershipStep.Replace(NodeId.of(to), MemberInfo.at(address(to)), NodeId.of(from));
-        node(group).changeMembership(MembershipChange.of(step), CHANGE_TIMEOUT).join();
+        MembershipChange change =
+                MembershipChange.of(step).ifAt(status.membership().index());
+        node(group).changeMembership(change, CHANGE_TIMEOUT).join();
         return true;
     }
 

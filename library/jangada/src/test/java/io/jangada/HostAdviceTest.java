@@ -1,0 +1,227 @@
+package io.jangada;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SegmentedLog;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The id and the folder of a host belong to all its groups, so no message about one group may advise to drop them. */
+@Timeout(60)
+@Isolated
+class HostAdviceTest {
+    private static final GroupId GROUP = new GroupId(77);
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final NodeId SECOND = NodeId.of(2);
+
+    private final List<String> addresses = FreeAddresses.take(2);
+    private final LogLines log = new LogLines("io.jangada");
+    private final Path folder;
+
+    HostAdviceTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stop() {
+        log.close();
+    }
+
+    private RaftHost host(int id) throws IOException {
+        return RaftHost.builder()
+                .self(NodeId.of(id), addresses.get(id - 1))
+                .segmentBytes(1 << 20)
+                .directory(folder.resolve("host" + id))
+                .start();
+    }
+
+    private static Jangada<String> group(RaftHost host) {
+        return host.group(GROUP, new Lines()).requestTimeout(LONG);
+    }
+
+    private static void change(RaftNode<?> leader, MembershipStep step) {
+        leader.changeMembership(MembershipChange.of(step), LONG).join();
+    }
+
+    private RaftNode<String> addVoter(RaftNode<?> leader, RaftHost second) throws IOException {
+        RaftNode<String> node = group(second).join().start();
+        change(leader, new MembershipStep.AddVoter(SECOND, MemberInfo.at(addresses.get(1))));
+        node.propose(new byte[1]).join();
+        return node;
+    }
+
+    private static void assertForHost(String message) {
+        assertThat(message)
+                .contains("RaftHost.remove", "join()")
+                .doesNotContain("data folder", "empty folder", "new node id", "new id");
+    }
+
+    private static String failureOf(RaftNode<?> node) {
+        return catchThrowable(node.propose(new byte[1])::join).toString();
+    }
+
+    @Test
+    void aRemovedReplicaReturnsAsItsMessagesSay() throws Exception {
+        try (RaftHost one = host(1);
+                RaftHost two = host(2)) {
+            RaftNode<String> stays = group(one).start();
+            RaftNode<String> leaves = addVoter(stays, two);
+            change(stays, new MembershipStep.Remove(SECOND));
+            assertForHost(log.await("was removed from its group"));
+            assertForHost(failureOf(leaves));
+
+            two.remove(GROUP);
+            addVoter(stays, two);
+        }
+    }
+
+    @Test
+    void aRemovedSingleNodeNeedsANewId() throws Exception {
+        LocalNetwork network = new LocalNetwork();
+        try (RaftNode<String> stays = single(1, network).start();
+                RaftNode<String> leaves = single(2, network).join().start()) {
+            change(stays, new MembershipStep.AddVoter(SECOND, MemberInfo.at("n2:1")));
+            leaves.propose(new byte[1]).join();
+            change(stays, new MembershipStep.Remove(SECOND));
+            assertThat(List.of(log.await("was removed from its group"), failureOf(leaves)))
+                    .allMatch(message -> message.contains("new node id") && !message.contains("RaftHost"));
+        }
+    }
+
+    private static Jangada<String> single(int id, LocalNetwork network) {
+        return Jangada.builder(new Lines())
+                .self(NodeId.of(id), "n" + id + ":1")
+                .inMemory()
+                .network(network)
+                .requestTimeout(LONG);
+    }
+
+    @Test
+    void aRejectedReplicaJoinsAsItsMessagesSay() throws Exception {
+        try (RaftHost one = host(1);
+                RaftHost two = host(2)) {
+            RaftNode<String> leader = group(one).start();
+            leader.propose(new byte[1]).join();
+            RaftNode<String> rejected =
+                    group(two).peer(NodeId.of(1), addresses.get(0)).start();
+            assertForHost(log.await("does not found a group"));
+            assertForHost(failureOf(rejected));
+
+            two.remove(GROUP);
+            addVoter(leader, two);
+        }
+    }
+
+    @Test
+    void aLostSnapshotConcernsOnlyItsGroup() throws Exception {
+        try (RaftHost host = host(1)) {
+            try (RaftNode<String> node = group(host)
+                    .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0))
+                    .start()) {
+                while (node.status().raft().firstIndex() == 1) {
+                    node.propose(new byte[1]).join();
+                    node.takeSnapshot().join();
+                }
+                node.propose(new byte[1]).join();
+            }
+            try (Stream<Path> files = Files.list(folder.resolve("host1/groups/" + GROUP))) {
+                for (Path file : files.filter(each -> each.toString().endsWith(".snapshot"))
+                        .toList()) {
+                    Files.delete(file);
+                }
+            }
+            group(host).start();
+            assertForHost(log.await("A snapshot file is lost"));
+        }
+    }
+
+    @Test
+    void aDamagedEntryConcernsOnlyItsGroup() throws Exception {
+        try (RaftHost host = host(1)) {
+            try (RaftNode<String> node = group(host).start()) {
+                node.propose("needle".getBytes(StandardCharsets.US_ASCII)).join();
+            }
+            Path segment = folder.resolve("host1/log/0000000000000001.log");
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("needle")]++;
+            Files.write(segment, bytes);
+            RaftNode<String> node = group(host).start();
+            log.await("has FAILED");
+            assertForHost(String.valueOf(node.status().failure()));
+        }
+    }
+
+    @Test
+    void anotherLogStoreConcernsOnlyItsGroup() throws IOException {
+        try (RaftHost host = host(1)) {
+            try (RaftNode<String> node = group(host).start()) {
+                node.propose(new byte[1]).join();
+            }
+            assertForHost(
+                    catchThrowable(group(host).logStore(this::customLog)::start).toString());
+        }
+    }
+
+    private Storage customLog(StoreOwner owner) throws IOException {
+        return SegmentedLog.open(
+                folder.resolve("custom"),
+                new LogIdentity(owner.cluster(), owner.node()),
+                LogOptions.DEFAULT.withSegmentBytes(64 << 10));
+    }
+
+    @Test
+    void aFailedSharedLogNeedsARestartOfTheHost() throws Exception {
+        AtomicBoolean broken = new AtomicBoolean();
+        StoreFactory<Storage> shared = owner -> {
+            Storage real = customLog(owner);
+            return (Storage) Proxy.newProxyInstance(
+                    Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (self, method, arguments) -> {
+                        if (broken.get() && method.getName().equals("sync")) {
+                            throw new IOException("broken on purpose");
+                        }
+                        return method.getName().equals("sharesSync") ? true : method.invoke(real, arguments);
+                    });
+        };
+        try (RaftHost host = host(1)) {
+            RaftNode<String> node = group(host).logStore(shared).start();
+            node.propose(new byte[1]).join();
+            broken.set(true);
+            failureOf(node);
+            assertThat(log.await("has FAILED")).endsWith("restart the host");
+        }
+    }
+
+    @Test
+    void largerChunksNeedARestartOfTheHosts() throws IOException {
+        try (RaftHost host = host(1)) {
+            RaftNode<String> node = group(host).start();
+            assertThatThrownBy(() -> node.reconfigure(settings -> settings.withSnapshotLimits(
+                            settings.snapshotLimits().withMaxChunkBytes(32 << 20))))
+                    .hasMessageContaining("Restart all hosts");
+        }
+    }
+}
