@@ -19,6 +19,8 @@ import java.util.TreeSet;
  * and may damage everything else. After a power failure during a write, the whole latest acknowledged write survives,
  * because the end mark after it may have been overwritten. So does a write that no checkpoint has proven durable yet:
  * damage to it is the stated limit of recovery.
+ *
+ * <p>In a shared log with so many groups that its latest table is not complete, one complete table survives too.
  */
 final class DiskDamager {
     private static final int BLOCK_SECTORS = (4 << 10) / SimDisk.SECTOR_BYTES;
@@ -56,6 +58,9 @@ final class DiskDamager {
      */
     List<DamagedSector> damage(boolean interrupted) throws IOException {
         List<DamagedSector> damaged = new ArrayList<>();
+        if (plan.ruinsSnapshots() && chance.chance(0.7)) {
+            ruinSnapshots(damaged);
+        }
         if (!chance.chance(plan.restartProbability())) {
             return damaged;
         }
@@ -76,6 +81,20 @@ final class DiskDamager {
             }
         }
         return damaged;
+    }
+
+    /** Overwrites the newest snapshot, or all snapshots, with random bytes. */
+    private void ruinSnapshots(List<DamagedSector> damaged) throws IOException {
+        List<String> files =
+                disk.list().stream().filter(name -> name.endsWith(".snapshot")).toList();
+        int first = chance.chance(0.7) ? 0 : Math.max(0, files.size() - 1);
+        for (String file : files.subList(first, files.size())) {
+            Random noise = new Random(chance.next());
+            for (Sector sector : disk.sectors(file)) {
+                disk.decay().corrupt(sector, noise);
+            }
+            damaged.add(new DamagedSector(Harm.RUINED_SNAPSHOT, new Sector(file, 0)));
+        }
     }
 
     private boolean damageSector(Harm kind, Sector sector, List<Sector> open) throws IOException {
@@ -112,6 +131,10 @@ final class DiskDamager {
                 .orElse("");
         Set<Integer> spared = last.isEmpty() ? Set.of() : sparedOfLatestWrite(last, interrupted);
         open.removeIf(sector -> sector.file().equals(last) && spared.contains(block(sector)));
+        List<SharedLogTables.Table> tables = SharedLogTables.continuedByLatest(disk);
+        if (!tables.isEmpty()) {
+            open.removeIf(chance.pick(tables)::contains);
+        }
         for (String file : disk.list()) {
             if (isOfSnapshots(file)) {
                 open.addAll(disk.sectors(file));

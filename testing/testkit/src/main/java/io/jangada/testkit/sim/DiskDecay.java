@@ -24,8 +24,12 @@ public record DiskDecay(
         kinds = Set.copyOf(kinds);
     }
 
-    /** Draws the kinds and the extent of the damage: up to a tenth of all sectors. */
-    static DiskDecay draw(SimRandom chance) {
+    /**
+     * Draws the kinds and the extent of the damage: up to a tenth of all sectors.
+     *
+     * @param hasSnapshots whether the nodes take snapshots
+     */
+    static DiskDecay draw(SimRandom chance, boolean hasSnapshots) {
         Set<Harm> kinds = EnumSet.noneOf(Harm.class);
         while (kinds.isEmpty()) {
             for (Harm kind : AT_REST) {
@@ -33,6 +37,9 @@ public record DiskDecay(
                     kinds.add(kind);
                 }
             }
+        }
+        if (hasSnapshots && chance.fork("snapshots").chance(0.5)) {
+            kinds.add(Harm.RUINED_SNAPSHOT);
         }
         return new DiskDecay(
                 kinds,
@@ -45,7 +52,11 @@ public record DiskDecay(
         return kinds.isEmpty();
     }
 
-    /** Returns the kinds in a fixed order, which keeps runs reproducible. */
+    boolean ruinsSnapshots() {
+        return kinds.contains(Harm.RUINED_SNAPSHOT);
+    }
+
+    /** Returns the kinds that hit single sectors, in a fixed order, which keeps runs reproducible. */
     List<Harm> inOrder() {
         return AT_REST.stream().filter(kinds::contains).toList();
     }

@@ -166,7 +166,7 @@ public record FaultPlan(
                 plan.thinkNanos(),
                 plan.maxPayloadBytes(),
                 plan.operations(),
-                DiskDecay.draw(chance));
+                DiskDecay.draw(chance, plan.has(Activity.SNAPSHOTS)));
     }
 
     /**

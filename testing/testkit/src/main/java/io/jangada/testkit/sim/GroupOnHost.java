@@ -6,6 +6,7 @@ import io.jangada.Jangada;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.TimeoutNow;
@@ -20,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,7 @@ final class GroupOnHost {
     /** True if the host has deleted an earlier replica of the group. */
     private final boolean returned;
 
+    private final long createdNanos;
     private final StatusWatch watch;
     private SimStateMachine stateMachine;
     private Goal goal = Goal.CLOSED;
@@ -74,6 +77,7 @@ final class GroupOnHost {
         this.host = host;
         this.initial = initial;
         this.returned = returned;
+        this.createdNanos = world.scheduler().now();
         this.watch = new StatusWatch(host.id(), world);
         this.stateMachine = new SimStateMachine(host.id(), world);
     }
@@ -137,12 +141,19 @@ final class GroupOnHost {
         group.clients().propose(this);
     }
 
+    void takeSnapshot() {
+        RaftNode<?> node = node();
+        if (node != null) {
+            CompletableFuture<?> unused = node.takeSnapshot();
+        }
+    }
+
     /** Sets the goal, unless the node is to be removed. */
     void setGoal(Goal next) {
         goal = goal == Goal.REMOVED ? goal : next;
     }
 
-    /** Makes the calls that reach the goal, if the host runs. */
+    /** Makes the calls that reach the goal, if the host runs and the node is not paused within a turn. */
     void update() {
         try {
             updateOrFail();
@@ -166,7 +177,7 @@ final class GroupOnHost {
 
     private void updateOrFail() throws IOException {
         RecordedHost running = host.running();
-        if (running == null || host.isWiped() || host.replicaOf(id) != this) {
+        if (running == null || host.isWiped() || host.isInTurn(id) || host.replicaOf(id) != this) {
             return;
         }
         boolean listed = checkReports(running);
@@ -268,7 +279,7 @@ final class GroupOnHost {
     }
 
     /** Reports the stores of the starting node to the checkers, and returns stores that report their changes. */
-    LocalNode.Ports observe(NodeConfig config, LocalNode.Ports ports) throws IOException {
+    LocalNode.Ports observe(NodeConfig config, LocalNode.Ports ports, Clock clock) throws IOException {
         incarnation = config.raft().options().incarnation();
         SimNodeStart.Stores stores =
                 SimNodeStart.observe(host.id(), world, ports.storage(), ports.snapshots(), onlyCheckpoint -> {
@@ -276,7 +287,7 @@ final class GroupOnHost {
                         host.writesSynced();
                     }
                 });
-        return new LocalNode.Ports(stores.log(), stores.snapshots(), ports.transport(), ports.clock());
+        return new LocalNode.Ports(stores.log(), stores.snapshots(), ports.transport(), clock);
     }
 
     /** Records the status of the node after a turn of its loop. */
@@ -290,7 +301,9 @@ final class GroupOnHost {
             wasVoter = true;
             hostStats.host(HostEvent.REPLICA_RETURNED, 1);
         }
-        watch.observe(status);
+        if (watch.observe(status)) {
+            host.reportCriticalMoment();
+        }
     }
 
     /** Reports a node that has stopped itself, unless a fault of the disk explains that. */
@@ -321,6 +334,12 @@ final class GroupOnHost {
 
     void received(Message message) {
         world.checks().received(message);
+    }
+
+    /** Counts a stray copy of a message that was sent at this time. */
+    void receivedStray(long sentNanos) {
+        hostStats.host(HostEvent.STRAY_RECEIVED, 1);
+        hostStats.host(HostEvent.STRAY_AFTER_RETURN, returned && sentNanos < createdNanos ? 1 : 0);
     }
 
     private void require(boolean condition, String problem) {

@@ -23,10 +23,7 @@ public enum Harm {
     /** A node has found that its log begins after the newest intact snapshot. */
     LOST_BEGINNING,
     /** A node has repaired all missing data. */
-    REPAIRED;
-
-    /** Returns whether this is damage to a disk and not its effect. */
-    boolean isDone() {
-        return compareTo(SPOILED_WRITE) <= 0;
-    }
+    REPAIRED,
+    /** The newest snapshot of a node has become unusable, and often the older ones too. */
+    RUINED_SNAPSHOT
 }

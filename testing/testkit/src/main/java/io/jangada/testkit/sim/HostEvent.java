@@ -43,5 +43,21 @@ public enum HostEvent {
     /** A host has transferred a leadership to spread the leaders. */
     LEADER_SPREAD,
     /** A host has rejected a request or dropped a message because of its memory limit. */
-    MEMORY_EXHAUSTED
+    MEMORY_EXHAUSTED,
+    /** Sectors of a {@linkplain #CROWDED_LOG crowded log} were damaged. */
+    CROWDED_LOG_DAMAGED,
+    /** A node that was idle on its host has had all its commands right after a restart. */
+    READ_AFTER_RESTART,
+    /** A further group has received a stray copy of a message soon after a new connection or the start of a replica. */
+    STRAY_RECEIVED,
+    /** A returned replica has received such a copy, of a message from before its return. */
+    STRAY_AFTER_RETURN,
+    /** The state machine of a further group has taken very long. */
+    APPLY_STALLED,
+    /** A further group has paused within a turn. */
+    TURN_PAUSED,
+    /** The power has failed while a further group wrote a snapshot. */
+    SNAPSHOT_INTERRUPTED,
+    /** A further group has had a moment that attracts faults: an election or a new membership. */
+    CRITICAL_MOMENT
 }

@@ -37,9 +37,8 @@ final class HostProcess implements HostEnvironment {
     /** The runners that became due while they could not run. */
     private final List<Runner> paused = new ArrayList<>();
 
-    private final List<Runner> loops = new ArrayList<>();
-    /** The journals of the groups, which pass their writes to the last one: the journal of the host. */
-    private final Deque<Runner> journals = new ArrayDeque<>();
+    /** The runners of the further groups, then the journal of the host, to which their journals pass the writes. */
+    private final Deque<Runner> runners = new ArrayDeque<>();
 
     private @Nullable SharedTransport shared;
     private @Nullable SharedLog log;
@@ -60,14 +59,9 @@ final class HostProcess implements HostEnvironment {
         return requireNonNull(log, "the host has not started");
     }
 
-    /** Runs the loops of the further groups at once, whatever is scheduled. */
-    void runLoopsNow() {
-        loops.forEach(Runner::runNow);
-    }
-
-    /** Runs the journals at once. */
-    void runJournalsNow() {
-        journals.forEach(Runner::runNow);
+    /** Runs this part of the further groups at once, whatever is scheduled. The journals include that of the host. */
+    void runNow(Part part) {
+        runners.stream().filter(runner -> runner.task.part() == part).forEach(Runner::runNow);
     }
 
     /** Returns the transport for a node that the caller runs next to those of the host. */
@@ -77,6 +71,10 @@ final class HostProcess implements HostEnvironment {
 
     boolean isPaused() {
         return pause.isProcessPaused();
+    }
+
+    boolean isInTurn(GroupId group) {
+        return pause.isInTurn(group);
     }
 
     @Override
@@ -103,7 +101,7 @@ final class HostProcess implements HostEnvironment {
     public LocalNode.Ports portsOf(NodeConfig config, LocalNode.Ports ports) throws IOException {
         starting = host.replicaOf(config.group());
         return requireNonNull(starting, "the simulation has not placed this group")
-                .observe(config, ports);
+                .observe(config, ports, clock.pausable(pause));
     }
 
     @Override
@@ -127,9 +125,10 @@ final class HostProcess implements HostEnvironment {
         for (Worker worker : created.workers()) {
             boolean writes = worker.roleName().equals("journal");
             LongSupplier delay = writes ? this::syncNanos : () -> chance.exponential(LOOP_DELAY_NANOS);
-            Runner runner = new Runner(worker, writes ? Part.JOURNAL : Part.BACKGROUND, delay, () -> true, () -> {});
+            Pause.Task task = new Pause.Task(SharedTransport.HOST_GROUP, writes ? Part.JOURNAL : Part.BACKGROUND);
+            Runner runner = new Runner(worker, task, delay, () -> true, () -> {});
             if (writes) {
-                journals.addLast(runner);
+                runners.addLast(runner);
             }
             runner.start();
         }
@@ -140,11 +139,28 @@ final class HostProcess implements HostEnvironment {
     private long syncNanos() {
         FaultPlan.DiskWeather disk = world.plan().disk();
         long nanos = disk.minSyncNanos() + chance.exponential(disk.meanExtraNanos());
-        if (world.scheduler().now() < world.plan().chaosNanos() && chance.chance(disk.stallProbability())) {
-            world.stats().host(HostEvent.SYNC_STALLED, 1);
+        if (stalls(HostEvent.SYNC_STALLED, disk.stallProbability())) {
             nanos += chance.exponential(disk.stallNanos());
+            pause.delay(nanos);
         }
         return nanos;
+    }
+
+    /** Returns the delay of a turn of a further group. */
+    private long delayNanos(Part part) {
+        FaultPlan.DiskWeather disk = world.plan().disk();
+        if (part == Part.APPLY && stalls(HostEvent.APPLY_STALLED, disk.applyStallProbability())) {
+            return chance.exponential(disk.stallNanos());
+        }
+        boolean usesDisk = part == Part.SNAPSHOT || part == Part.BACKGROUND;
+        return chance.exponential(usesDisk ? disk.meanExtraNanos() : LOOP_DELAY_NANOS);
+    }
+
+    /** Draws and counts a stall. None begins after the faults have ended. */
+    private boolean stalls(HostEvent event, double probability) {
+        boolean stalls = world.scheduler().now() < world.plan().chaosNanos() && chance.chance(probability);
+        world.stats().host(event, stalls ? 1 : 0);
+        return stalls;
     }
 
     @Override
@@ -157,20 +173,13 @@ final class HostProcess implements HostEnvironment {
             }
         };
         for (Part part : Part.values()) {
-            long meanNanos = part == Part.SNAPSHOT || part == Part.BACKGROUND
-                    ? world.plan().disk().meanExtraNanos()
-                    : LOOP_DELAY_NANOS;
             Runner runner = new Runner(
                     node.workers().get(List.of(Part.values()).indexOf(part)),
-                    part,
-                    () -> chance.exponential(meanNanos),
+                    new Pause.Task(replica.groupId(), part),
+                    () -> delayNanos(part),
                     isRunning,
-                    part == Part.LOOP ? observation : () -> {});
-            if (part == Part.LOOP) {
-                loops.add(runner);
-            } else if (part == Part.JOURNAL) {
-                journals.addFirst(runner);
-            }
+                    observation);
+            runners.addFirst(runner);
             runner.start();
         }
     }
@@ -193,7 +202,9 @@ final class HostProcess implements HostEnvironment {
     }
 
     private void retryPausedLater() {
-        world.scheduler().after(1 + chance.exponential(world.plan().timing().heartbeatIntervalNanos()), () -> {
+        long nanos = 1 + chance.exponential(world.plan().timing().heartbeatIntervalNanos());
+        pause.delay(nanos);
+        world.scheduler().after(nanos, () -> {
             paused.forEach(Runner::wake);
             paused.clear();
         });
@@ -202,20 +213,27 @@ final class HostProcess implements HostEnvironment {
     /** Runs a worker when it has work or its deadline has come, and at no other time. */
     private final class Runner {
         private final Worker worker;
-        private final Part part;
+        private final Pause.Task task;
         private final LongSupplier delayNanos;
         private final BooleanSupplier isRunning;
-        private final Runnable afterTurn;
+        /** Reports the status of the node to its checkers. */
+        private final Runnable observation;
+
         private long plannedNanos = Long.MAX_VALUE;
         /** True if a turn is planned for new work. Further work does not shorten its delay. */
         private boolean woken;
 
-        Runner(Worker worker, Part part, LongSupplier delayNanos, BooleanSupplier isRunning, Runnable afterTurn) {
+        Runner(
+                Worker worker,
+                Pause.Task task,
+                LongSupplier delayNanos,
+                BooleanSupplier isRunning,
+                Runnable observation) {
             this.worker = worker;
-            this.part = part;
+            this.task = task;
             this.delayNanos = delayNanos;
             this.isRunning = isRunning;
-            this.afterTurn = afterTurn;
+            this.observation = observation;
         }
 
         void start() {
@@ -244,23 +262,34 @@ final class HostProcess implements HostEnvironment {
         }
 
         private void run() {
-            if (isPaused() || (part == Part.JOURNAL && !pause.mayRun(part))) {
+            if (!pause.mayRun(task)) {
                 if (paused.isEmpty()) {
                     retryPausedLater();
                 }
                 paused.add(this);
-            } else {
-                runNow();
+            } else if (isRunning.getAsBoolean()) {
+                if (pause.isInTurn(task.group())) {
+                    // This part may already use the effects of the paused loop. So report them first.
+                    observation.run();
+                }
+                long startNanos = world.scheduler().now();
+                turned(pause.turn(task, clock, worker::runOnce));
+                world.stats().host(HostEvent.TURN_PAUSED, world.scheduler().now() > startNanos ? 1 : 0);
             }
         }
 
         void runNow() {
             if (isRunning.getAsBoolean()) {
-                long deadlineNanos = worker.runOnce(clock.nanoTime());
-                afterTurn.run();
-                if (deadlineNanos != Long.MAX_VALUE) {
-                    plan(Math.max(world.scheduler().now() + 1_000, clock.whenIs(deadlineNanos)));
-                }
+                turned(worker.runOnce(clock.nanoTime()));
+            }
+        }
+
+        private void turned(long deadlineNanos) {
+            if (task.part() == Part.LOOP) {
+                observation.run();
+            }
+            if (deadlineNanos != Long.MAX_VALUE) {
+                plan(Math.max(world.scheduler().now() + 1_000, clock.whenIs(deadlineNanos)));
             }
         }
     }

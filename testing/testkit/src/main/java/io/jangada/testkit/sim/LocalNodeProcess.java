@@ -6,6 +6,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.config.Limits;
+import io.jangada.core.config.Timing;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
@@ -51,7 +52,7 @@ public final class LocalNodeProcess implements SimProcess {
 
     /** Starts the production node on this machine. */
     public static SimProcess start(Machine machine) {
-        Duration timeout = Duration.ofNanos(4 * machine.config().timing().electionTimeoutMaxNanos());
+        Duration timeout = requestTimeout(machine.config().timing());
         int entries = machine.snapshotEntries();
         SnapshotPolicy policy = entries == 0 ? SnapshotPolicy.ON_REQUEST : new SnapshotPolicy(entries, Long.MAX_VALUE);
         int capacity = hasLargeInbox(machine.config().limits()) ? LARGE_INBOX_CAPACITY : INBOX_CAPACITY;
@@ -60,6 +61,11 @@ public final class LocalNodeProcess implements SimProcess {
                 new LocalNode.Ports(machine.storage(), machine.snapshots(), machine.transport(), machine.clock());
         return new LocalNodeProcess(
                 LocalNode.assemble(config, ports, machine.stateMachine(), machine.seed()), machine.snapshots());
+    }
+
+    /** Returns the timeout of the requests that have none of their own. */
+    static Duration requestTimeout(Timing timing) {
+        return Duration.ofNanos(4 * timing.electionTimeoutMaxNanos());
     }
 
     /** Returns whether a node with these limits can queue thousands of commands. */

@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.api.GroupId;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -59,6 +60,7 @@ final class NodeRunners {
 
     private final class Runner {
         private final SimProcess.Part part;
+        private final Pause.Task task;
         private long plannedNanos = Long.MAX_VALUE;
         private long ticket;
         /** True if a turn is planned for new work, not only for a deadline. */
@@ -68,6 +70,7 @@ final class NodeRunners {
 
         Runner(SimProcess.Part part) {
             this.part = part;
+            this.task = new Pause.Task(GroupId.FIRST, part);
         }
 
         void wake() {
@@ -102,7 +105,9 @@ final class NodeRunners {
                 return 0;
             }
             world.stats().fault(fault);
-            return chance.exponential(mean);
+            long nanos = chance.exponential(mean);
+            pause.delay(nanos);
+            return nanos;
         }
 
         private void plan(long atNanos) {
@@ -115,8 +120,8 @@ final class NodeRunners {
                 if (mine == ticket && !host.isOver()) {
                     plannedNanos = Long.MAX_VALUE;
                     woken = false;
-                    wokenInPause |= !pause.mayRun(part);
-                    if (pause.mayRun(part)) {
+                    wokenInPause |= !pause.mayRun(task);
+                    if (pause.mayRun(task)) {
                         run();
                     }
                 }
@@ -129,11 +134,7 @@ final class NodeRunners {
                 // The loop is paused within its turn, but this part may already use its effects. So report them first.
                 host.loopTurned();
             }
-            long deadline = pause.turn(part, () -> {
-                long nowNanos = clock.nanoTime();
-                pause.afterCall();
-                return running.run(part, nowNanos);
-            });
+            long deadline = pause.turn(task, clock, nowNanos -> running.run(part, nowNanos));
             if (part == SimProcess.Part.LOOP) {
                 host.loopTurned();
             }

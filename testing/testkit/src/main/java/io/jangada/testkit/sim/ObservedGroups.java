@@ -61,7 +61,8 @@ record ObservedGroups(SimHost host, Transport network) implements Transport {
         network.close();
     }
 
-    private record Receiver(GroupOnHost replica, MessageReceiver receiver) implements MessageReceiver {
+    /** The receiver of a further group. */
+    record Receiver(GroupOnHost replica, MessageReceiver receiver) implements MessageReceiver {
         @Override
         public void receive(Message message) {
             replica.received(contentOf(message));

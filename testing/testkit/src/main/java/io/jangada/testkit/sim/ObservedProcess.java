@@ -52,8 +52,8 @@ final class ObservedProcess implements SimProcess {
         long nextNanos = real.run(part, nowNanos);
         if (part == Part.LOOP) {
             listeners.compare();
+            restartReads.loopTurned(this);
         }
-        restartReads.turned(part, this);
         return nextNanos;
     }
 

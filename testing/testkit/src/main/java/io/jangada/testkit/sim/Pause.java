@@ -1,6 +1,8 @@
 package io.jangada.testkit.sim;
 
-import java.util.function.LongSupplier;
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.Clock;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,16 +10,20 @@ import org.jspecify.annotations.Nullable;
  * when the pause ends; until then, the rest of the simulation continues.
  */
 final class Pause {
+    /** A part of the node of one group. */
+    record Task(GroupId group, SimProcess.Part part) {}
+
     private final SimWorld world;
     /** The part that is running a turn. */
-    private SimProcess.@Nullable Part inTurn;
+    private @Nullable Task inTurn;
 
-    private SimProcess.@Nullable Part plannedPart;
+    private @Nullable Task plannedPart;
     private int callsLeft;
     private boolean pauseProcess;
     private boolean processPaused;
     private boolean threadPaused;
     private boolean journalHeld;
+    private long delayedUntilNanos;
 
     Pause(SimWorld world) {
         this.world = world;
@@ -33,7 +39,7 @@ final class Pause {
      *
      * @param calls the number of calls, at least 1; the first call of each turn reads the clock
      */
-    void beginInTurn(SimProcess.Part part, int calls, boolean whole) {
+    void beginInTurn(Task part, int calls, boolean whole) {
         plannedPart = part;
         callsLeft = calls;
         pauseProcess = whole;
@@ -41,6 +47,7 @@ final class Pause {
 
     /** Ends the pause, or cancels a planned one. */
     void end() {
+        delay(0);
         plannedPart = null;
         processPaused = false;
         threadPaused = false;
@@ -48,7 +55,21 @@ final class Pause {
 
     /** Stops or continues the turns of the journal, as if its disk were slow. */
     void holdJournal(boolean held) {
+        delay(0);
         journalHeld = held;
+    }
+
+    /** Records that a fault delays a part of the process for this time from now. */
+    void delay(long nanos) {
+        delayedUntilNanos = Math.max(delayedUntilNanos, world.scheduler().now() + nanos);
+    }
+
+    /** Returns the time since which no fault has delayed the process. It is not before now while one does. */
+    long delayedUntilNanos() {
+        if (processPaused || threadPaused || journalHeld) {
+            delay(0);
+        }
+        return delayedUntilNanos;
     }
 
     /** Returns whether the whole process is paused. */
@@ -61,17 +82,24 @@ final class Pause {
         return inTurn != null;
     }
 
-    /** Returns whether this part may start a turn. */
-    boolean mayRun(SimProcess.Part part) {
-        return !processPaused && inTurn != part && !(journalHeld && part == SimProcess.Part.JOURNAL);
+    /** Returns whether a part of this group is running a turn. */
+    boolean isInTurn(GroupId group) {
+        return inTurn != null && inTurn.group().equals(group);
     }
 
-    /** Runs a turn of this part. */
-    long turn(SimProcess.Part part, LongSupplier turn) {
-        SimProcess.Part outer = inTurn;
+    /** Returns whether this part may start a turn. */
+    boolean mayRun(Task task) {
+        return !processPaused && !task.equals(inTurn) && !(journalHeld && task.part() == SimProcess.Part.JOURNAL);
+    }
+
+    /** Runs a turn of this part with the time of this clock, and returns its deadline. */
+    long turn(Task part, Clock clock, LongUnaryOperator turn) {
+        Task outer = inTurn;
         inTurn = part;
         try {
-            return turn.getAsLong();
+            long nowNanos = clock.nanoTime();
+            afterCall();
+            return turn.applyAsLong(nowNanos);
         } finally {
             inTurn = outer;
         }
@@ -79,7 +107,7 @@ final class Pause {
 
     /** Called after each call to the clock or the network. */
     void afterCall() {
-        if (plannedPart == null || inTurn != plannedPart || --callsLeft > 0) {
+        if (plannedPart == null || !plannedPart.equals(inTurn) || --callsLeft > 0) {
             return;
         }
         plannedPart = null;

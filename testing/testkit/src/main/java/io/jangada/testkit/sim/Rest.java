@@ -142,9 +142,13 @@ final class Rest implements Ending.Phase {
                     && known.isMember(node.id())
                     && known.members().stream().anyMatch(current::isMember)
                     && !world.plan().has(Activity.MIXED_VERSIONS);
-            // After the leader has compacted its log, only the node itself can know that its addition was committed.
+            // A node whose membership lacks its incarnation accepts only the report of a leader. After the leader has
+            // compacted its log, only the node itself can know that its addition was committed.
+            boolean knowsLeader = nodes.stream().anyMatch(other -> other.leads() && known.isMember(other.id()));
             boolean knowsAddition = known.infoOf(node.id()).incarnation() != 0
-                    || status.raft().membership().index() <= status.raft().commitIndex();
+                    || (knowsLeader
+                            && status.raft().membership().index()
+                                    <= status.raft().commitIndex());
             if (canAsk
                     && knowsAddition
                     && world.checks().isCommitted(status.raft().membership())) {

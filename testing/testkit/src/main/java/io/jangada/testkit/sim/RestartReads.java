@@ -1,6 +1,5 @@
 package io.jangada.testkit.sim;
 
-import io.jangada.api.NodeStatus;
 import io.jangada.api.ReadLevel;
 import io.jangada.core.RaftStatus;
 
@@ -17,9 +16,7 @@ final class RestartReads {
     private final boolean planned;
     private Progress progress = new Progress(0, 0, 0, 0, 0);
     private long changedNanos;
-    /** True if the journal has had a turn after the idle time. A paused process does not count as idle. */
-    private boolean idle;
-    /** The last command that the next process must have; 0 if this one is not idle. */
+    /** The last command that the next process must have; 0 if this one was not idle at its end. */
     private long keptIndex;
 
     RestartReads(SimWorld world) {
@@ -31,22 +28,27 @@ final class RestartReads {
                 && plan.decay().isNone();
     }
 
-    /** Records a turn of the process. */
-    void turned(SimProcess.Part part, ObservedProcess process) {
-        if (planned && part == SimProcess.Part.JOURNAL) {
-            idle = world.scheduler().now() - changedNanos >= IDLE_NANOS;
-        } else if (planned && part == SimProcess.Part.LOOP) {
-            NodeStatus status = process.node().status();
-            RaftStatus raft = status.raft();
+    /** Records a turn of the loop. */
+    void loopTurned(ObservedProcess process) {
+        if (planned) {
+            RaftStatus raft = process.node().status().raft();
             Progress current = new Progress(
                     raft.term(), raft.firstIndex(), raft.lastIndex(), raft.persistedIndex(), raft.commitIndex());
             if (!current.equals(progress)) {
                 progress = current;
                 changedNanos = world.scheduler().now();
-                idle = false;
             }
-            keptIndex = idle ? process.state().lastIndex() : 0;
         }
+    }
+
+    /**
+     * Records the end of the process. An idle node on a host has no turns, so only the time shows that it is idle.
+     *
+     * @param delayedUntilNanos the end of the latest pause or stall, which does not count as idle time
+     */
+    void stops(ObservedProcess process, long delayedUntilNanos) {
+        boolean idle = world.scheduler().now() - Math.max(changedNanos, delayedUntilNanos) >= IDLE_NANOS;
+        keptIndex = planned && idle ? process.state().lastIndex() : 0;
     }
 
     /** Reads from the next process of the same node, before its first turn. */
@@ -64,6 +66,7 @@ final class RestartReads {
                                 + " and was idle before it stopped");
             } else if (view != null) {
                 world.stats().deed(Deed.READ_AFTER_RESTART);
+                world.stats().host(HostEvent.READ_AFTER_RESTART, world.plan().has(Activity.HOSTS) ? 1 : 0);
             }
         });
     }

@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
+import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -69,6 +70,11 @@ final class Roster {
         return witnesses.contains(node);
     }
 
+    /** Makes a node a witness. It must not have started yet. */
+    void addWitness(NodeId spare) {
+        witnesses.add(spare);
+    }
+
     /** Returns properties for this node, with a random priority unless it is a witness. */
     MemberInfo describe(NodeId node, String address) {
         if (isWitness(node)) {
@@ -83,13 +89,16 @@ final class Roster {
     /** Returns the configuration of a node whose data folder has this incarnation. */
     RaftConfig config(NodeId node, Membership membership, long incarnation) {
         RaftConfig config = new RaftConfig(
-                node,
-                membership,
-                plan.timing(),
-                plan.limits(),
-                plan.operations().snapshots(),
-                options(incarnation));
+                node, membership, plan.timing(), plan.limits(), snapshotLimits(node), options(incarnation));
         return plan.has(Fault.FULL_DISK) ? config.withFreesSpace(Roster::freesSpace) : config;
+    }
+
+    /** If snapshots are ruined, most nodes keep their whole log. As leaders, they send it instead. */
+    private SnapshotLimits snapshotLimits(NodeId node) {
+        SnapshotLimits limits = plan.operations().snapshots();
+        boolean keepsLog =
+                plan.decay().ruinsSnapshots() && chance.fork("log of " + node).chance(0.65);
+        return keepsLog ? limits.withTrailingEntries(Integer.MAX_VALUE) : limits;
     }
 
     /** Selects a part of the commands. The simulation does not depend on the space that they free. */
@@ -110,6 +119,11 @@ final class Roster {
 
     AnnouncedVersion versionOf(NodeId node) {
         return versions.getOrDefault(node, AnnouncedVersion.CURRENT);
+    }
+
+    /** Sets the version of a node that has not started yet. */
+    void setVersion(NodeId node, AnnouncedVersion version) {
+        versions.put(node, version);
     }
 
     /** Returns whether a node has this version. */

@@ -80,6 +80,11 @@ final class SimFolders {
         lastWithPower = Math.min(lastWithPower, operations + further);
     }
 
+    /** Returns false if an operation has failed because of {@link #failAfter}. */
+    boolean hasPower() {
+        return operations <= lastWithPower;
+    }
+
     /** Lets the next sync in this folder fail, with this effect. */
     void failNextSync(GroupId folder, FailedForce effect) {
         open(folder).setFailedForce(effect);

@@ -13,9 +13,12 @@ import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogUsage;
 import io.jangada.storage.SharedLogView;
 import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.sim.SimProcess.Part;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,9 @@ final class SimHost {
     private final SimRandom chance;
     /** The latest replica of each further group, including removed ones. */
     private final Map<GroupId, GroupOnHost> replicas = new LinkedHashMap<>();
+
+    /** The groups in the log that never run. */
+    private final List<GroupId> crowd = new ArrayList<>();
 
     private @Nullable Run run;
     private @Nullable User user;
@@ -128,6 +134,7 @@ final class SimHost {
                 .start();
         run = new Run(RecordedHost.of(host, coverage), process, transport[0]);
         failed = false;
+        checkCrowd(process.log());
         addCrowd(process.log());
         if (user != null) {
             user.started(this);
@@ -147,19 +154,29 @@ final class SimHost {
                 .segmentBytes((int) chance.between(32 << 10, 96 << 10));
     }
 
-    /**
-     * Rarely adds empty groups to a new log. They never run. Such a log may have only two complete tables, of which one
-     * must survive, so it is never damaged.
-     */
+    /** Sometimes adds empty groups to a new log, more often if it will be damaged. They never run. */
     private void addCrowd(SharedLog log) throws IOException {
-        if (world.plan().decay().isNone() && log.groups().isEmpty() && chance.chance(0.015)) {
+        if (log.groups().isEmpty() && chance.chance(world.plan().decay().isNone() ? 0.015 : 0.1)) {
             world.stats().host(HostEvent.CROWDED_LOG, 1);
             for (int number = 0; number < CROWD; number++) {
                 GroupId group = new GroupId(FIRST_OF_CROWD + number);
                 log.open(group, folders().open(group)).close();
                 folders().delete(group);
+                crowd.add(group);
             }
         }
+    }
+
+    private void checkCrowd(SharedLog log) {
+        if (!isWiped() && !log.groups().containsAll(crowd)) {
+            String message = "the log of host " + id + " has lost groups, and has only " + log.groups();
+            world.checks().report(new SafetyViolation("HostCatalog", message));
+        }
+    }
+
+    /** Returns whether the log has so many groups that most of its tables list only a part of them. */
+    boolean isCrowded() {
+        return !crowd.isEmpty();
     }
 
     /** Returns the transport of the running host for the checked node. */
@@ -185,15 +202,60 @@ final class SimHost {
     void queueWrites() {
         if (run != null && !failed) {
             replicas.values().stream().filter(GroupOnHost::leads).forEach(GroupOnHost::propose);
-            run.process().runLoopsNow();
+            run.process().runNow(Part.LOOP);
         }
     }
 
     /** Writes the shared log at once. The power must fail next. */
     void writeNow() {
         if (run != null) {
-            run.process().runJournalsNow();
+            run.process().runNow(Part.JOURNAL);
         }
+    }
+
+    /** Lets the further groups prepare a snapshot. */
+    void queueSnapshots() {
+        if (run != null && !failed) {
+            replicas.values().forEach(GroupOnHost::takeSnapshot);
+            run.process().runNow(Part.APPLY);
+        }
+    }
+
+    /** Writes the received pieces and the new snapshots of the further groups at once. The power must fail next. */
+    void writeSnapshotsNow() {
+        if (run != null && folders().hasPower()) {
+            run.process().runNow(Part.BACKGROUND);
+            run.process().runNow(Part.SNAPSHOT);
+            world.stats().host(HostEvent.SNAPSHOT_INTERRUPTED, folders().hasPower() ? 0 : 1);
+        }
+    }
+
+    /** Returns the checked group, or a running further group. The latter gets a command, because it may be idle. */
+    GroupId drawBusyGroup() {
+        List<GroupOnHost> running = runningReplicas();
+        if (running.isEmpty() || chance.chance(0.5)) {
+            return GroupId.FIRST;
+        }
+        GroupOnHost replica = chance.pick(running);
+        replica.propose();
+        return replica.groupId();
+    }
+
+    private List<GroupOnHost> runningReplicas() {
+        return replicas.values().stream()
+                .filter(replica -> replica.node() != null)
+                .toList();
+    }
+
+    /** Returns whether the node of this group is paused within a turn. */
+    boolean isInTurn(GroupId group) {
+        return run != null && run.process().isInTurn(group);
+    }
+
+    /** Reports a {@linkplain CriticalMoments critical moment} of a further group. */
+    void reportCriticalMoment() {
+        world.stats().host(HostEvent.CRITICAL_MOMENT, 1);
+        world.criticalMoments().report(node);
     }
 
     /** Returns whether a fault of the disk has caused this failure. In that case, the host restarts soon. */
@@ -248,9 +310,7 @@ final class SimHost {
     }
 
     private void checkStatus(RecordedHost host) {
-        long running = replicas.values().stream()
-                .filter(replica -> replica.node() != null)
-                .count();
+        int running = runningReplicas().size();
         HostStatus status = host.status();
         if (status.groups().running() + status.groups().failed() != running) {
             String message = "host " + id + " runs " + running + " further groups, but reports " + status;

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,10 @@ final class SimNetwork {
     private static final double FULL_QUEUE_PROBABILITY = 0.02;
     private static final int LATEST_MESSAGES = 3;
 
-    private record Sent(Message message, int connection) {}
+    private record Kind(GroupId group, Class<?> type) {}
+
+    /** @param epoch grows with each new connection, and with each start of a replica of a further group */
+    private record Sent(Message message, long term, int epoch, long atNanos) {}
 
     private static final class Link {
         boolean cut;
@@ -45,8 +49,8 @@ final class SimNetwork {
         /** Sends the commit notice that waits for the next message. */
         @Nullable
         Runnable notice;
-        /** The latest messages of each type, oldest first. */
-        final Map<Class<?>, Deque<Sent>> latest = new HashMap<>();
+        /** The latest messages of each group and type, oldest first. */
+        final Map<Kind, Deque<Sent>> latest = new HashMap<>();
     }
 
     private final SimWorld world;
@@ -56,6 +60,10 @@ final class SimNetwork {
     private final List<Link> links = new ArrayList<>();
     private final Map<NodeId, GroupReceivers> receivers = new TreeMap<>();
     private final Map<NodeId, Attachment> attachments = new TreeMap<>();
+    /** The number of replica starts in each further group. */
+    private final Map<GroupId, Integer> starts = new HashMap<>();
+
+    private Predicate<Message> lost = message -> false;
     private boolean calm;
 
     /** Creates the links between these nodes, whose IDs are consecutive from 1. */
@@ -136,6 +144,16 @@ final class SimNetwork {
 
     void cut(NodeId from, NodeId to) {
         link(from, to).cut = true;
+    }
+
+    /** Passes each message that enters a link to this rule, and loses those that the rule selects. */
+    void lose(Predicate<Message> rule) {
+        lost = rule;
+    }
+
+    /** Delivers a copy of an earlier message of the checked group at once, unless its link has failed. */
+    void deliverCopy(Message message) {
+        arrive(GroupId.FIRST, message, link(message.from(), message.to()));
     }
 
     boolean isCut(NodeId from, NodeId to) {
@@ -260,14 +278,18 @@ final class SimNetwork {
 
     /**
      * Lets copies of the last messages arrive when they are most easily mistaken for current ones: just before the
-     * first message of their type in a later term, or just after the first one on a later connection.
+     * first message of their type in a later term, or just after the first one on a later connection. In a further
+     * group, the start of a replica counts as a new connection, because the replica may have returned to its host.
      */
     private void strayAtChanges(GroupId group, Message message, Link link) {
-        Deque<Sent> latest = link.latest.computeIfAbsent(message.getClass(), type -> new ArrayDeque<>());
+        Message content = ObservedGroups.contentOf(message);
+        int epoch = link.connection + starts.getOrDefault(group, 0);
+        Deque<Sent> latest =
+                link.latest.computeIfAbsent(new Kind(group, content.getClass()), kind -> new ArrayDeque<>());
         while (!latest.isEmpty()) {
             Sent previous = latest.getFirst();
-            boolean earlierTerm = previous.message().term() < message.term();
-            if (!earlierTerm && previous.connection() == link.connection) {
+            boolean earlierTerm = previous.term() < content.term();
+            if (!earlierTerm && previous.epoch() == epoch) {
                 break;
             }
             latest.removeFirst();
@@ -276,21 +298,29 @@ final class SimNetwork {
                 travel(group, previous.message(), link);
             } else if (!earlierTerm && chance.chance(0.3)) {
                 world.stats().fault(Fault.STRAY);
-                world.scheduler().after(3 * delay(), () -> arrive(group, previous.message(), link));
+                world.scheduler().after(3 * delay(), () -> arriveStray(group, previous, link));
             }
         }
         if (latest.size() == LATEST_MESSAGES) {
             latest.removeFirst();
         }
-        latest.addLast(new Sent(message, link.connection));
+        latest.addLast(
+                new Sent(message, content.term(), epoch, world.scheduler().now()));
+    }
+
+    private void arriveStray(GroupId group, Sent copy, Link link) {
+        if (arrive(group, copy.message(), link)
+                && receiverOf(copy.message().to(), group) instanceof ObservedGroups.Receiver further) {
+            further.replica().receivedStray(copy.atNanos());
+        }
     }
 
     private void transmit(GroupId group, Message message, Link link) {
         FaultPlan.NetworkWeather weather = world.plan().network();
-        if (weather.strayProbability() > 0 && isChecked(group)) {
+        if (weather.strayProbability() > 0) {
             strayAtChanges(group, message, link);
         }
-        if (link.cut) {
+        if (link.cut || lost.test(message)) {
             return;
         }
         if (!calm && chance.chance(weather.dropProbability())) {
@@ -326,10 +356,11 @@ final class SimNetwork {
         });
     }
 
-    private void arrive(GroupId group, Message message, Link link) {
+    /** Returns whether the message has reached a receiver. */
+    private boolean arrive(GroupId group, Message message, Link link) {
         MessageReceiver receiver = receiverOf(message.to(), group);
         if (receiver == null || link.cut || !acceptEachOther(message.from(), message.to())) {
-            return;
+            return false;
         }
         // The heartbeats of hosts would fill the trace.
         if (!group.equals(SharedTransport.HOST_GROUP)) {
@@ -351,6 +382,7 @@ final class SimNetwork {
             world.checks().received(message);
         }
         receiver.receive(message);
+        return true;
     }
 
     private final class Attachment implements Transport {
@@ -376,6 +408,9 @@ final class SimNetwork {
         @Override
         public void register(GroupId group, MessageReceiver receiver) {
             groups.register(group, receiver);
+            if (!isChecked(group)) {
+                starts.merge(group, 1, Integer::sum);
+            }
             if (receivers.put(node, groups) == groups) {
                 return; // The first group of a process opens the connections.
             }

@@ -1,6 +1,7 @@
 package io.jangada.testkit.sim;
 
 import io.jangada.api.DamagedStateException;
+import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.NodeStatus.Health;
 import io.jangada.api.RaftNode;
@@ -211,6 +212,9 @@ final class SimNode {
 
     private void end(boolean powerFailure) {
         world.trace().on(id, powerFailure ? 1 : 2, () -> powerFailure ? "POWER FAILURE" : "KILLED");
+        if (runners != null && process instanceof ObservedProcess observed) {
+            observed.restartReads().stops(observed, runners.pause().delayedUntilNanos());
+        }
         host.stop(powerFailure);
         network.detach(id);
         process = null;
@@ -223,18 +227,22 @@ final class SimNode {
         }
     }
 
-    /** Simulates a power failure while this part writes its data. */
+    /** Simulates a power failure while the journals or the snapshot workers write their data. */
     void crashIn(SimProcess.Part part, long minOperations, long maxOperations) {
         NodeRunners dying = runners;
         if (dying != null && isRunning()) {
             if (part == SimProcess.Part.JOURNAL) {
                 dying.runNow(SimProcess.Part.LOOP); // so that arrived messages lead to writes
                 host.queueWrites();
+            } else {
+                host.queueSnapshots();
             }
             disk.folders().failAfter(chance.between(minOperations, maxOperations));
             dying.runNow(part);
             if (part == SimProcess.Part.JOURNAL) {
                 host.writeNow();
+            } else {
+                host.writeSnapshotsNow();
             }
         }
         crash(true);
@@ -306,11 +314,15 @@ final class SimNode {
         }
     }
 
-    /** Pauses the process, or only the thread of this part, within a turn: see {@link Pause#beginInTurn}. */
+    /**
+     * Pauses the process, or only the thread of this part, within a turn: see {@link Pause#beginInTurn}. On a host, the
+     * part often belongs to a further group.
+     */
     void pauseInTurn(SimProcess.Part part, int calls, boolean wholeProcess) {
         if (runners != null) {
-            runners.pause().beginInTurn(part, calls, wholeProcess);
-            String who = wholeProcess ? "PROCESS" : "THREAD";
+            GroupId group = host.drawBusyGroup();
+            runners.pause().beginInTurn(new Pause.Task(group, part), calls, wholeProcess);
+            String who = (group.equals(GroupId.FIRST) ? "" : "g" + group + " ") + (wholeProcess ? "PROCESS" : "THREAD");
             world.trace().on(id, 10 + calls, () -> who + " PAUSED in turn of " + part + ", call " + calls);
             runners.wakeAll();
         }

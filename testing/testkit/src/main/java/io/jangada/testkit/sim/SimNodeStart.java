@@ -103,6 +103,7 @@ final class SimNodeStart {
                 && groups.values().stream().allMatch(this::mayDamage)
                 && !decay(SimFolders.SHARED_LOG).isEmpty()) {
             world.stats().host(HostEvent.LOG_DAMAGED, 1);
+            world.stats().host(HostEvent.CROWDED_LOG_DAMAGED, host.isCrowded() ? 1 : 0);
             groups.values().forEach(group -> group.damagedNodes().damaged(host.id()));
         }
         for (Map.Entry<GroupId, SimWorld> group : groups.entrySet()) {

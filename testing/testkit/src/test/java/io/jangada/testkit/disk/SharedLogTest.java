@@ -32,8 +32,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SharedLogTest {
     private static final GroupId GROUP = new GroupId(7);
@@ -62,6 +65,25 @@ class SharedLogTest {
             }
         };
         ConformanceSuite.forLogStore(fixture).run();
+    }
+
+    @Test
+    @Timeout(60)
+    void aNewGroupWaitsForExclusiveCalls() throws Exception {
+        SharedLog log = new SharedLogRun(1).open().log();
+        FutureTask<SharedLogView> opening = new FutureTask<>(() -> log.open(GROUP, new MemoryDisk()));
+        Thread opener = new Thread(opening);
+
+        log.runExclusively(() -> {
+            opener.start();
+            while (opener.isAlive() && opener.getState() != Thread.State.WAITING) {
+                LockSupport.parkNanos(1_000_000);
+            }
+            assertThat(log.groups()).isEmpty();
+        });
+
+        opening.get().close();
+        assertThat(log.groups()).containsExactly(GROUP);
     }
 
     @Test

@@ -148,6 +148,20 @@ final class Checkers {
         }
     }
 
+    record StateKept(NodeId node, long index) implements Fact {
+        @Override
+        public void reportTo(Checkers all) {
+            all.checks.recovered(node, index);
+        }
+    }
+
+    record SnapshotsLost(NodeId node) implements Fact {
+        @Override
+        public void reportTo(Checkers all) {
+            all.checks.snapshotsMayHaveDecayed(node);
+        }
+    }
+
     record Installed(NodeId node, long index, long digest) implements Fact {
         @Override
         public void reportTo(Checkers all) {

@@ -63,7 +63,15 @@ final class FactRecorder implements GroupListener {
         LogImage disk = node.disk();
         facts.add(new Checkers.Started(
                 node.id(), disk.state(), List.copyOf(disk.entries()), disk.entriesAfterGaps(), node.newestSnapshot()));
+        if (node.keepsState()) {
+            facts.add(new Checkers.StateKept(node.id(), node.appliedIndex()));
+        }
         facts.add(new Checkers.Observed(checkedPartOf(node.status()), node.appliedIndex()));
+    }
+
+    @Override
+    public void lostSnapshots(CoreNode node) {
+        facts.add(new Checkers.SnapshotsLost(node.id()));
     }
 
     @Override

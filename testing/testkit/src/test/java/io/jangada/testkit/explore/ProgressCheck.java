@@ -113,14 +113,24 @@ final class ProgressCheck {
         while (summaries.size() <= state) {
             CoreNode node = nodes.copy(summaries.size());
             MembershipAt membership = node.status().membership();
+            boolean lacksSnapshot = node.newestSnapshot() == null && node.log().baseIndex() > 0;
             Summary summary = new Summary(
                     membership.index(),
                     majoritiesOf(membership.membership()),
-                    node.log().last(),
-                    node.log().promised().certain());
+                    lacksSnapshot ? new LogPosition(0, 0) : node.log().last(),
+                    certainOf(node, lacksSnapshot));
             summaries.add(distinctSummaries.computeIfAbsent(summary, same -> same));
         }
         return summaries.get(state);
+    }
+
+    /** Returns the last durable position that a node may lack, by its disk and not by the core under test. */
+    private static LogPosition certainOf(CoreNode node, boolean lacksSnapshot) {
+        LogPosition certain = node.log().promised().certain();
+        if (lacksSnapshot && node.log().last().isAfter(certain)) {
+            certain = node.log().last();
+        }
+        return node.keepsState() && node.appliedPosition().isAfter(certain) ? node.appliedPosition() : certain;
     }
 
     /** Returns a mask of the sets that are majorities of this membership. */

@@ -59,6 +59,7 @@ public final class Worlds {
         worlds.addAll(transfer(more));
         worlds.addAll(witness(more));
         worlds.addAll(repair(more));
+        worlds.addAll(DamageWorlds.all(more));
         worlds.addAll(restore(more));
         worlds.addAll(HistoryWorlds.all(more));
         worlds.removeIf(world -> !prefix.equals("all") && !world.name().startsWith(prefix));

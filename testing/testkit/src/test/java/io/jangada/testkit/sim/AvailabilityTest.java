@@ -2,7 +2,6 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.testkit.sim.AvailabilityRun.Failure;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
@@ -10,27 +9,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * With five members, a failure that does not heal stops progress for at most three of the longest election timeouts.
- */
+/** With five members, a failure that does not heal stops progress for a few election timeouts at most. */
 @Tag("slow")
 class AvailabilityTest {
     @ParameterizedTest
-    @EnumSource(Failure.class)
-    void progressStopsForThreeElectionTimeoutsAtMost(Failure failure) {
+    @EnumSource(LastingFailure.class)
+    void progressStopsForAFewElectionTimeoutsAtMost(LastingFailure failure) {
         distribution(failure, 1, 10);
     }
 
     /** Uses new seeds in each run, and prints the first one. */
     @ParameterizedTest
-    @EnumSource(Failure.class)
+    @EnumSource(LastingFailure.class)
     @Tag("long")
-    void progressStopsForThreeElectionTimeoutsAtMostInFreshSeeds(Failure failure) {
+    void progressStopsForAFewElectionTimeoutsAtMostInFreshSeeds(LastingFailure failure) {
         long fresh = ThreadLocalRandom.current().nextLong(1_000_000, 1_000_000_000_000L);
         distribution(failure, Long.getLong("sim.from", fresh), 4_000);
     }
 
-    private static void distribution(Failure failure, long first, int count) {
+    private static void distribution(LastingFailure failure, long first, int count) {
         double[] gaps = LongStream.range(first, first + count)
                 .parallel()
                 .mapToDouble(seed -> gapOf(seed, failure))
@@ -47,7 +44,7 @@ class AvailabilityTest {
                 failure, count, first, sorted[count / 2], sorted[count * 99 / 100], sorted[count - 1], first + worst);
     }
 
-    private static double gapOf(long seed, Failure failure) {
+    private static double gapOf(long seed, LastingFailure failure) {
         AvailabilityRun.Outcome outcome = AvailabilityRun.of(seed, failure, false);
         assertThat(outcome.violation()).as("the violation of seed %d", seed).isNull();
         return outcome.gap();

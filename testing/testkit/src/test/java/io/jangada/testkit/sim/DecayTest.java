@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,15 @@ class DecayTest {
         runSeeds(Long.getLong("sim.from", fresh), Long.getLong("sim.count", 5_000));
     }
 
+    /** Runs the first seeds, or those of {@code -Dsim.from} and {@code -Dsim.count}. */
+    @Test
+    @Tag("slow")
+    void lostSnapshots() throws Exception {
+        SimStats stats =
+                requireNoViolation(Long.getLong("sim.from", 1), Long.getLong("sim.count", 10), LostSnapshotPlans::of);
+        assertThat(stats.count(Harm.LOST_BEGINNING)).isGreaterThan(stats.runs() / 2);
+    }
+
     @Test
     @Tag("slow")
     void theSameSeedGivesTheSameRunToTheLastEvent() {
@@ -66,19 +76,23 @@ class DecayTest {
     }
 
     private static void runSeeds(long first, long count) throws Exception {
+        assertCovered(requireNoViolation(first, count, FaultPlan::decaying));
+    }
+
+    private static SimStats requireNoViolation(long first, long count, LongFunction<FaultPlan> plans) throws Exception {
         long start = System.nanoTime();
-        SeedRun run = SeedRun.of(first, count, THREADS, FaultPlan::decaying, LocalNodeProcess::start);
+        SeedRun run = SeedRun.of(first, count, THREADS, plans, LocalNodeProcess::start);
         System.out.printf(
                 "decaying disks: seeds from %d in %.1f s: %s%n", first, (System.nanoTime() - start) / 1e9, run.stats());
         if (!run.failures().isEmpty()) {
             long seed = run.failures().get(0).seed();
-            SimReport report = Simulation.runWithTrace(seed, FaultPlan.decaying(seed), LocalNodeProcess::start);
+            SimReport report = Simulation.runWithTrace(seed, plans.apply(seed), LocalNodeProcess::start);
             throw new AssertionError(failure(report, write(report)) + "\nfailed seeds: "
                     + run.failures().stream()
                             .map(each -> each.seed() + " " + each.violation())
                             .toList());
         }
-        assertCovered(run.stats());
+        return run.stats();
     }
 
     /** Requires that the damage has really occurred. Otherwise the test would prove nothing. */
@@ -120,7 +134,9 @@ class DecayTest {
         return "seed " + report.seed() + " violated a rule: " + report.violation() + "\nplan: " + report.plan()
                 + "\nlast events:\n" + trace.get(0) + "\n" + String.join("\n", end) + "\nwhole trace: " + file
                 + "\nreplay with:\n  mvn -q -pl :jangada-testkit -am test -Dtest=DecayTest"
-                + " -Dsurefire.failIfNoSpecifiedTests=false -Ddecay.seed=" + report.seed();
+                + " -Dsurefire.failIfNoSpecifiedTests=false -Ddecay.seed=" + report.seed()
+                + "\nor, for lostSnapshots, with -Dtest=DecayTest#lostSnapshots -Dsim.count=1 -Dsim.from="
+                + report.seed();
     }
 
     private static Path write(SimReport report) throws IOException {

@@ -88,6 +88,21 @@ record KnownBug(String name, String description, Map<String, String> notes, Stri
         return planted == null ? null : PlantedBug.valueOf(planted);
     }
 
+    /** Returns whether the simulator searches for this bug with {@link LogDecayRun} instead of a cluster. */
+    boolean needsOnlyALog() {
+        return "one log".equals(note("disks"));
+    }
+
+    /** Returns the words that follow a seed in the table if its disks are damaged; otherwise an empty string. */
+    String disksOfSeed() {
+        return switch (notes.getOrDefault("disks", "intact")) {
+            case "intact" -> "";
+            case "one log" -> " of one log";
+            case "lost snapshots" -> " with lost snapshots";
+            default -> " with damage";
+        };
+    }
+
     /** Returns the plan of this seed, or null if it lacks a fault or an activity that this bug needs. */
     @Nullable
     FaultPlan planFor(long seed) {
@@ -95,7 +110,15 @@ record KnownBug(String name, String description, Map<String, String> notes, Stri
         if (planted != null) {
             return planted.canShow(planted.plan(seed)) ? planted.plan(seed) : null;
         }
-        FaultPlan plan = notes.containsKey("disks") ? FaultPlan.decaying(seed) : FaultPlan.of(seed);
+        FaultPlan plan =
+                switch (notes.getOrDefault("disks", "intact")) {
+                    case "intact", "one log" -> FaultPlan.of(seed);
+                    case "damaged" -> FaultPlan.decaying(seed);
+                    case "lost snapshots" -> LostSnapshotPlans.of(seed);
+                    default ->
+                        throw new IllegalArgumentException(name + " has the disks '" + note("disks")
+                                + "'; use damaged, lost snapshots or one log");
+                };
         for (String need : notes.getOrDefault("needs", "").split(" ", -1)) {
             if (!need.isEmpty() && has(plan, need.replace("!", "")) == need.startsWith("!")) {
                 return null;

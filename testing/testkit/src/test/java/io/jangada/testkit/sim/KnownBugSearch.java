@@ -53,7 +53,7 @@ final class KnownBugSearch {
                     throw new AssertionError("seed " + seed + " also fails without " + bug.name() + ": " + without);
                 }
                 String lasting = bug.note("lasting");
-                String where = lasting != null ? " of " + lasting : bug.note("disks") != null ? " with damage" : "";
+                String where = lasting != null ? " of " + lasting : bug.disksOfSeed();
                 return "run " + runs + ", seed " + seed + where + ": "
                         + violation.split(":", 2)[0];
             }
@@ -75,12 +75,19 @@ final class KnownBugSearch {
 
     /** Returns the violation of this seed, beginning with the name of its checker; empty if there is none. */
     private static String run(KnownBug bug, long seed, SimProcess.Factory factory) {
+        if (bug.needsOnlyALog()) {
+            return describe(LogDecayRun.of(seed, false).violation());
+        }
         String lasting = bug.note("lasting");
         SafetyViolation violation = lasting != null
-                ? AvailabilityRun.of(seed, AvailabilityRun.Failure.valueOf(lasting), false)
+                ? AvailabilityRun.of(seed, LastingFailure.valueOf(lasting), false)
                         .violation()
                 : Simulation.run(seed, Objects.requireNonNull(bug.planFor(seed)), factory)
                         .violation();
+        return describe(violation);
+    }
+
+    private static String describe(@Nullable SafetyViolation violation) {
         return violation == null ? "" : violation.promise() + ": " + violation.getMessage();
     }
 }

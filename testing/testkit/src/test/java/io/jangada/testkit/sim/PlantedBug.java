@@ -133,7 +133,7 @@ enum PlantedBug {
     /** A starting node ignores the commit index on its disk, and waits for a leader. */
     COMMIT_INDEX_NOT_RECOVERED("RestartReads"),
     /** A shared log releases a segment in which a group still has entries. */
-    SEGMENT_OF_ANOTHER_GROUP_RECLAIMED("DurableStream", "Recovery", "NoFailure"),
+    SEGMENT_OF_ANOTHER_GROUP_RECLAIMED("DurableStream", "Recovery", "NoFailure", "Liveness"),
     /** A shared log omits a sync that several groups wait for. */
     SHARED_SYNC_SKIPPED("DurableStream"),
     /** The protocol takes a replica that has returned to its host for the deleted one. */

@@ -146,8 +146,8 @@ class SimulationTest {
             case TRIAL_FAILED -> 200;
             // These need a fault in the last milliseconds of a restore.
             case RESTORE_OUTCOME_UNKNOWN, TRIAL_RECOVERED -> 1_000;
-            // Few nodes are idle for a second, and the check rarely sees a turn of the journal of a node on a host.
-            case READ_AFTER_RESTART -> 1_000;
+            // Few nodes are idle for a second.
+            case READ_AFTER_RESTART -> 100;
             // Such a batch is expensive.
             case HUGE_BATCH_APPLIED -> 1_000;
             case IDLE_LEADER_STOPPED, HOST_CALL_INTERRUPTED -> 20;

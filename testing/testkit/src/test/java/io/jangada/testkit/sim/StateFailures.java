@@ -1,0 +1,168 @@
+package io.jangada.testkit.sim;
+
+import static io.jangada.testkit.sim.CalmGroup.MILLI;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.ReadLevel;
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.model.EntryType;
+import io.jangada.testkit.history.HistoryRecorder;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The scripts of the {@link LastingFailure}s that hit snapshots, restores and reads. */
+final class StateFailures {
+    private static final int PAUSES = 12;
+
+    private final CalmGroup group;
+    private final SimRandom chance;
+
+    StateFailures(CalmGroup group) {
+        this.group = group;
+        this.chance = group.chance();
+    }
+
+    void returnWhenIdle() {
+        SimNode node = group.follower();
+        node.crash(true);
+        group.after(1, group.clients()::stop);
+        group.call(group.leader(), group.nanos(2), RaftNode::takeSnapshot);
+        group.after(3, node::restart);
+    }
+
+    void requestManySnapshots() {
+        for (int request = 0; request < 50; request++) {
+            group.call(group.leader(), chance.between(0, 20 * MILLI), RaftNode::takeSnapshot);
+        }
+    }
+
+    /** A store keeps up to three snapshots, so later ones often delete the first before it is restored. */
+    void hangStateMachine() {
+        SimNode node = group.follower();
+        node.pauseInTurn(SimProcess.Part.APPLY, (int) chance.between(1, 3), false);
+        group.after(group.between(0, 0.5), () -> sendSnapshots(node, (int) chance.between(1, 4)));
+    }
+
+    /** Disconnects a node until the leader has compacted its log, this number of times. Then ends its pause. */
+    private void sendSnapshots(SimNode node, int times) {
+        if (times == 0) {
+            node.resume();
+            long resumedNanos = group.world().scheduler().now();
+            group.await("node " + node.id() + " answers a command", () -> group.clients()
+                    .isServed(node, resumedNanos));
+            return;
+        }
+        group.isolate(node);
+        group.call(group.leader(), group.nanos(0.25), RaftNode::takeSnapshot);
+        group.after(0.5, () -> {
+            group.network().heal();
+            awaitCommits(List.of(node), () -> group.after(0.5, () -> sendSnapshots(node, times - 1)));
+        });
+    }
+
+    /** The followers return at different times, so they receive different snapshots. */
+    void transferSlowly() {
+        List<SimNode> others = group.othersThan(group.leader());
+        int first = chance.below(others.size() - 1);
+        List<SimNode> absent = others.subList(first, first + 2);
+        CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
+        for (SimNode node : absent) {
+            node.crash(true);
+            group.after(group.between(0.5, 1.5), node::restart);
+        }
+        group.takeSnapshots(group.between(0.05, 0.1), caughtUp::isDone);
+        group.after(0.5, () -> awaitCommits(absent, () -> caughtUp.complete(true)));
+    }
+
+    /** Requires that these nodes commit all entries that are committed now. Then runs the next step. */
+    private void awaitCommits(List<SimNode> nodes, Runnable next) {
+        long index = group.world().checks().committed();
+        group.await(
+                "the nodes " + nodes.stream().map(SimNode::id).toList() + " have caught up",
+                () -> nodes.stream()
+                        .allMatch(node ->
+                                CalmGroup.reports(node, status -> status.raft().commitIndex() >= index)),
+                next);
+    }
+
+    void pauseReaders() {
+        pauseReader(PAUSES);
+    }
+
+    /** Pauses a follower right after a confirmed read, for longer than the next read permits as its age. */
+    private void pauseReader(int times) {
+        if (times == 0) {
+            return;
+        }
+        SimNode node = chance.pick(group.othersThan(group.leader()));
+        ObservedProcess process = group.processOf(node);
+        CompletableFuture<?> confirmed = group.clients().read(process, ReadLevel.LINEARIZABLE);
+        long lagNanos = group.world().plan().timing().heartbeatIntervalNanos() + chance.between(0, 50 * MILLI);
+        group.await("a read has ended", confirmed::isDone, () -> {
+            node.pauseInTurn(SimProcess.Part.LOOP, (int) chance.between(1, 6), chance.chance(0.5));
+            group.afterNanos(lagNanos + chance.between(0, 100 * MILLI), () -> {
+                CompletableFuture<?> read =
+                        group.clients().read(process, ReadLevel.boundedStale(Duration.ofNanos(lagNanos)));
+                node.resume();
+                group.await("a read has ended", read::isDone, () -> pauseReader(times - 1));
+            });
+        });
+    }
+
+    /** In most runs, the first lost entry is the one that decides the restore. */
+    void isolateInRestore() {
+        SimWorld world = group.world();
+        SimNode leader = group.leader();
+        ObservedProcess process = group.processOf(leader);
+        SimRestores restores = new SimRestores(world, new HistoryRecorder<>(world.scheduler()::now));
+        restores.save(process);
+        if (chance.chance(0.2)) {
+            failAtNextEntry(process);
+        } else {
+            // SimRestores reports the end of the backup as a critical moment.
+            world.criticalMoments().addListener(node -> {
+                if (node == leader && node.leads()) {
+                    failAtNextEntry(process);
+                }
+            });
+        }
+        group.after(1, () -> restores.restore(process));
+    }
+
+    /** Waits until the leader sends an entry of a restore and has committed all entries before it. */
+    private void failAtNextEntry(ObservedProcess leader) {
+        group.network().lose(message -> {
+            boolean hit = message instanceof AppendRequest append
+                    && append.entries().stream()
+                            .anyMatch(entry ->
+                                    entry.type() == EntryType.RESTORE && entry.index() == append.leaderCommit() + 1);
+            if (hit) {
+                loseMajority(leader);
+            }
+            return hit;
+        });
+    }
+
+    /** Loses the appends of the leader, and a little later its heartbeats too. Until then, it can confirm reads. */
+    private void loseMajority(ObservedProcess leader) {
+        group.network()
+                .lose(message ->
+                        message instanceof AppendRequest && message.from().equals(leader.id()));
+        group.after(group.between(0, 0.5), () -> group.isolate(leader.host()));
+        for (ReadLevel level :
+                List.of(ReadLevel.LINEARIZABLE, ReadLevel.boundedStale(group.duration(1)), ReadLevel.LOCAL)) {
+            group.after(group.between(0, 0.5), () -> awaitEnd(group.clients().read(leader, level)));
+            group.after(group.between(0, 0.5), () -> {
+                Duration timeout = group.duration(group.between(0.05, 2));
+                CompletableFuture<?> barrier = leader.client().barrier(timeout);
+                leader.expectEnd("a barrier", barrier, timeout);
+                awaitEnd(barrier);
+            });
+        }
+    }
+
+    private void awaitEnd(CompletableFuture<?> read) {
+        group.await("a read has ended", read::isDone);
+    }
+}
