@@ -3,6 +3,7 @@ package io.jangada.kv;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.engine.DamagedStoreException;
 import io.jangada.kv.engine.Engine;
@@ -61,6 +62,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class KeyValueStore implements StateMachine<KvResponse>, AutoCloseable {
+    /** The heap of a lease or an alarm. */
+    private static final long ENTRY_BYTES = 192;
+
     private final DiskPressure diskPressure = new DiskPressure();
     private final Generations generations;
     private final DeferredResponses responses;
@@ -220,8 +224,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /**
      * Reads like {@link #range(RangeRequest)} and reports the size of the response while it grows.
      *
-     * @param sizeListener receives the size in bytes of each key-value pair that is added to the response, and the
-     *     negative size if the pair is removed again; an exception that it throws ends the read
+     * @param sizeListener receives the size in bytes of each key-value pair that the read visits, and then the negative
+     *     size if the response does not keep the pair; an exception that it throws ends the read
      */
     public KvResponse.Range range(RangeRequest request, LongConsumer sizeListener) {
         try (View view = generations.acquire()) {
@@ -346,6 +350,18 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         }
     }
 
+    /**
+     * Checks that a user may change all keys of a lease. The work grows with the user's permissions, not with the
+     * number of keys. Thread-safe.
+     *
+     * @throws KvException with {@link KvError#PERMISSION_DENIED}
+     */
+    public void requireWritableLease(long id, Access user) {
+        try (View view = generations.acquire()) {
+            LeaseTable.requireWritable(view.index(), id, user);
+        }
+    }
+
     /** Returns the alarms that were raised and not disarmed, ordered by type and member. Thread-safe. */
     public List<Alarm> alarms() {
         return tables.alarms();
@@ -372,11 +388,12 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     }
 
     /**
-     * Returns the heap that the keys and their versions take. Deletions do not raise it, and a compaction lowers it.
-     * Stop proposing puts when it reaches {@link #maxIndexBytes}. Thread-safe.
+     * Returns the heap that the keys with their versions, the leases, alarms, users and roles take. Deletions do not
+     * raise it, and a compaction lowers it. Stop proposing additions when it reaches {@link #maxIndexBytes}.
+     * Thread-safe.
      */
     public long indexBytes() {
-        return generations.indexBytes();
+        return generations.indexBytes() + auth().heapBytes() + ENTRY_BYTES * (leases.count() + alarms().size());
     }
 
     /** Runs an action on the thread of the first read that finds damaged data, or at once if one has. */

@@ -53,6 +53,22 @@ public final class TxnRequests {
         return scans;
     }
 
+    /** Returns the number of compares of values in all branches. One with a range counts {@code perRange} times. */
+    public static int comparedValues(TxnRequest request, int perRange) {
+        int values = 0;
+        for (Compare compare : request.compare()) {
+            if (compare.target() == Compare.Target.VALUE) {
+                values += compare.rangeEnd().isEmpty() ? 1 : perRange;
+            }
+        }
+        for (List<KvRequest> branch : List.of(request.success(), request.failure())) {
+            for (KvRequest step : branch) {
+                values += step instanceof TxnRequest txn ? comparedValues(txn, perRange) : 0;
+            }
+        }
+        return values;
+    }
+
     private static int scans(List<KvRequest> branch) {
         int scans = 0;
         for (KvRequest step : branch) {

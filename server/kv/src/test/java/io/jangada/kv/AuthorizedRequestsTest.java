@@ -109,6 +109,23 @@ class AuthorizedRequestsTest {
     }
 
     @Test
+    void theCheckOfALeaseFindsOneDeniedKeyAmongMany() {
+        UserRequests.enable(store, Permission.Type.WRITE, "b", "c");
+        for (long lease = 6; lease <= 8; lease++) {
+            permitted(new LeaseGrantRequest(lease, 10));
+            for (int i = 0; i < 200; i++) {
+                UserRequests.apply(store, leased((lease == 7 ? "b" : "x" + lease) + i, lease));
+            }
+        }
+        for (String key : List.of("a", "c", "x")) {
+            permitted(leased("b", 7));
+            UserRequests.apply(store, leased(key, 7));
+            denied(leased("b", 7));
+            UserRequests.apply(store, put(key));
+        }
+    }
+
+    @Test
     void onlyRootMayCompactAndChangeUsersAndAlarms() {
         UserRequests.enable(store, Permission.Type.READWRITE, "\0", "\0");
         permitted(put("a"));

@@ -3,6 +3,7 @@ package io.jangada.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -96,8 +97,18 @@ class UnfairClientsTest {
         return times.get(times.size() * percent / 100);
     }
 
+    /** Removes the versions of earlier floods, which would fill the index on a fast machine. */
+    private void compact() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.get(0).channel());
+        var request = CompactionRequest.newBuilder()
+                .setRevision(kv.put(PUT).getHeader().getRevision())
+                .setPhysical(true);
+        assertThat(kv.compact(request.build()).hasHeader()).isTrue();
+    }
+
     /** Uses the server during floods, which must be served too. */
     private List<Long> useDuring(List<Flood> floods, long durationNanos) throws Exception {
+        compact();
         try (UnfairClients unfair = new UnfairClients(port, floods)) {
             List<Long> micros = useAll(durationNanos);
             assertThat(unfair.answerBytes()).isGreaterThan(10_000);

@@ -3,6 +3,7 @@ package io.jangada.cli.load;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,16 @@ public final class ClosedLoop {
      */
     public Latencies.Summary await() throws InterruptedException {
         running.await();
+        return latencies.summary();
+    }
+
+    /** Like {@link #await()}, but also throws if a request is still in progress after this time. */
+    public Latencies.Summary await(Duration limit) throws InterruptedException {
+        if (!running.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            endNanos = System.nanoTime();
+            throw new IllegalStateException(
+                    running.getCount() + " requests have no result after " + limit.toSeconds() + " s");
+        }
         return latencies.summary();
     }
 

@@ -7,6 +7,8 @@ import io.jangada.kv.model.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permissions of one user. The methods with the parameters {@code key} and {@code rangeEnd} interpret them as
@@ -60,6 +62,16 @@ public final class Access {
     /** Returns whether the user may change all these keys. */
     public boolean mayWrite(Bytes key, Bytes rangeEnd) {
         return root || writable.containsAll(key, rangeEnd);
+    }
+
+    /**
+     * Returns whether the user may change all keys of a sorted set.
+     *
+     * @param ceiling returns the first key of the set from its argument on, or null. It is called at most once for each
+     *     permission, and once more
+     */
+    public boolean mayWriteAll(Function<Bytes, @Nullable Bytes> ceiling) {
+        return root || writable.containsAll(ceiling);
     }
 
     /** Throws {@link KvException} with {@link KvError#PERMISSION_DENIED} unless the condition holds. */

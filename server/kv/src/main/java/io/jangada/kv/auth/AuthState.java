@@ -1,8 +1,11 @@
 package io.jangada.kv.auth;
 
+import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.Permission;
+import java.lang.ref.SoftReference;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -33,12 +36,19 @@ public final class AuthState {
         }
     }
 
+    /** The objects of a user, a role, a granted role or a permission. */
+    private static final long ENTRY_BYTES = 128;
+
+    /** The weight of names and keys. A change encodes its whole role or user, and cached permissions copy keys. */
+    private static final long COPIES = 8;
+
     private final Settings settings;
     private final SortedMap<String, User> users;
     private final SortedMap<String, Role> roles;
     private final SortedMap<Bytes, Long> tokens;
-    /** The permissions of users that have sent requests. */
-    private final Map<String, Access> accesses = new ConcurrentHashMap<>();
+    private final long heapBytes;
+    /** The permissions of users that have sent requests. Soft, because each user has a copy of each of its roles. */
+    private final Map<String, SoftReference<Access>> accesses = new ConcurrentHashMap<>();
 
     /** Creates a state. Do not modify the maps after this call. */
     public AuthState(
@@ -50,6 +60,47 @@ public final class AuthState {
         this.users = Collections.unmodifiableSortedMap(users);
         this.roles = Collections.unmodifiableSortedMap(roles);
         this.tokens = Collections.unmodifiableSortedMap(tokens);
+        this.heapBytes = users.values().stream().mapToLong(AuthState::bytesOf).sum()
+                + roles.values().stream().mapToLong(AuthState::bytesOf).sum();
+    }
+
+    private static long bytesOf(User user) {
+        return bytesOf(user.name())
+                + bytesOf(user.passwordHash())
+                + user.roles().stream().mapToLong(AuthState::bytesOf).sum();
+    }
+
+    private static long bytesOf(Role role) {
+        return bytesOf(role.name())
+                + role.permissions().stream().mapToLong(AuthState::bytesOf).sum();
+    }
+
+    private static long bytesOf(String text) {
+        return ENTRY_BYTES + COPIES * text.length();
+    }
+
+    private static long bytesOf(Permission permission) {
+        return ENTRY_BYTES
+                + COPIES * (permission.key().length() + permission.rangeEnd().length());
+    }
+
+    /** Returns an estimate of the heap that users, roles and permissions need, including their temporary copies. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Returns by how much a request can raise {@link #heapBytes}; 0 unless it adds a user, role or permission. */
+    public static long growthOf(AuthRequest request) {
+        if (request instanceof AuthRequest.AddUser add) {
+            return bytesOf(add.name()) + bytesOf(add.passwordHash());
+        }
+        if (request instanceof AuthRequest.AddRole add) {
+            return bytesOf(add.name());
+        }
+        if (request instanceof AuthRequest.GrantRole grant) {
+            return bytesOf(grant.role());
+        }
+        return request instanceof AuthRequest.GrantPermission grant ? bytesOf(grant.permission()) : 0;
     }
 
     public Settings settings() {
@@ -91,6 +142,12 @@ public final class AuthState {
     /** Returns the permissions of a user, or null if there is no such user. */
     public @Nullable Access accessOf(String userName) {
         User user = users.get(userName);
-        return user == null ? null : accesses.computeIfAbsent(userName, unused -> Access.of(user, roles));
+        SoftReference<Access> cached = accesses.get(userName);
+        Access access = cached == null ? null : cached.get();
+        if (user != null && access == null) {
+            access = Access.of(user, roles);
+            accesses.put(user.name(), new SoftReference<>(access));
+        }
+        return access;
     }
 }

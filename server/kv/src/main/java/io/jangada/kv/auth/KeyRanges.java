@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A set of keys: separate ranges in order. Adjacent ranges are joined, so together they can permit a larger one. */
@@ -30,6 +31,10 @@ final class KeyRanges {
 
         boolean reaches(Bytes position) {
             return end == null || end.compareTo(position) >= 0;
+        }
+
+        boolean endsAfter(Bytes key) {
+            return end == null || end.compareTo(key) > 0;
         }
 
         boolean reachesEndOf(Range other) {
@@ -57,7 +62,25 @@ final class KeyRanges {
 
     /** Returns whether all keys of a request are in this set. */
     boolean containsAll(Bytes key, Bytes rangeEnd) {
-        Range wanted = Range.of(key, rangeEnd);
+        Range range = containing(key);
+        return range != null && range.reachesEndOf(Range.of(key, rangeEnd));
+    }
+
+    /** Returns whether all keys of a sorted set are in this set. Looks only at the first key in each range. */
+    boolean containsAll(Function<Bytes, @Nullable Bytes> ceiling) {
+        Bytes key = ceiling.apply(Bytes.EMPTY);
+        while (key != null) {
+            Range range = containing(key);
+            if (range == null) {
+                return false;
+            }
+            Bytes end = range.end();
+            key = end == null ? null : ceiling.apply(end);
+        }
+        return true;
+    }
+
+    private @Nullable Range containing(Bytes key) {
         int low = 0;
         int high = ranges.size();
         while (low < high) {
@@ -68,6 +91,6 @@ final class KeyRanges {
                 high = middle;
             }
         }
-        return low > 0 && ranges.get(low - 1).reachesEndOf(wanted);
+        return low > 0 && ranges.get(low - 1).endsAfter(key) ? ranges.get(low - 1) : null;
     }
 }

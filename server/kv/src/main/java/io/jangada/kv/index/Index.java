@@ -72,7 +72,12 @@ public final class Index {
 
     /** Returns the current versions that are attached to a lease. Do not change the index meanwhile. */
     public RowCursor ofLease(long lease) {
-        return new RowCursor(leased, lease, FIRST_KEY, row -> row.lease() != lease, new RowCursor.At(Moment.NOW));
+        return ofLease(lease, Bytes.EMPTY);
+    }
+
+    /** Returns the versions of a lease from a key on. */
+    public RowCursor ofLease(long lease, Bytes from) {
+        return new RowCursor(leased, lease, from.array(), row -> row.lease() != lease, new RowCursor.At(Moment.NOW));
     }
 
     /** Returns all current versions with a lease, ordered by lease as an unsigned number, and then by key. */

@@ -5,10 +5,10 @@ import io.jangada.kv.model.LeaseRevokeRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ public final class LeaseTimes {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final LeaseClock clock;
-    private final Map<Long, Countdown> countdowns = new HashMap<>();
+    private final Map<Long, Countdown> countdowns = new ConcurrentHashMap<>();
     /** Each lease is in the queue once. A renewal does not move it: it is moved when its old time comes. */
     private final TreeSet<Countdown> queue =
             new TreeSet<>(Comparator.comparingLong(Countdown::queuedUntil).thenComparingLong(Countdown::id));
@@ -156,8 +156,8 @@ public final class LeaseTimes {
         return countdowns.isEmpty();
     }
 
-    /** Returns the number of leases. */
-    public synchronized int count() {
+    /** Returns the number of leases. Each put calls this, so it takes no lock. */
+    public int count() {
         return countdowns.size();
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.kv.mvcc;
 
+import io.jangada.kv.auth.Access;
 import io.jangada.kv.auth.AuthChanges;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.auth.RequestAccess;
@@ -8,6 +9,7 @@ import io.jangada.kv.index.Index;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.AuthRequest;
+import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvError;
@@ -29,6 +31,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -87,9 +90,11 @@ public final class ApplyBatch implements AutoCloseable {
         try {
             // Many puts of a transaction can name the same lease, whose keys need only one check.
             Set<Long> checked = new HashSet<>();
-            KvRequest admitted = RequestAccess.admit(auth, request, (lease, action) -> {
+            KvRequest admitted = RequestAccess.admit(auth, request, (lease, checkKey) -> {
                 if (checked.add(lease)) {
-                    LeaseTable.forEachKey(draft.index(), lease, action);
+                    // This has the same result as a check of each key.
+                    Access user = auth.accessOf(((AuthorizedRequest) request).user());
+                    LeaseTable.requireWritable(draft.index(), lease, Objects.requireNonNull(user));
                 }
             });
             response = execute(index, admitted);
@@ -153,7 +158,7 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     private KvResponse transact(TxnRequest request) {
-        Transaction transaction = Transaction.choose(draft, request);
+        Transaction transaction = Transaction.choose(draft, request, unused -> {});
         KvException.throwIf(transaction.check(draft, meta, lease -> LeaseTable.contains(overlay, lease)));
         Runnable revert = request.hasOperation(Transaction::needsExistingKey) ? draft.savepoint() : () -> {};
         try {

@@ -7,26 +7,33 @@ import io.jangada.kv.index.RowCursor;
 import io.jangada.kv.model.Compare;
 import io.jangada.kv.model.Compare.Target;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Evaluates the comparisons of a transaction. */
 final class Comparisons {
     private Comparisons() {}
 
-    static boolean hold(State state, List<Compare> compares) {
+    /** @param sizeListener as in {@link RangeRead#read} */
+    static boolean hold(State state, List<Compare> compares, LongConsumer sizeListener) {
         for (Compare compare : compares) {
-            if (!holds(state, compare)) {
+            if (!holds(state, compare, sizeListener)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean holds(State state, Compare compare) {
+    private static boolean holds(State state, Compare compare, LongConsumer sizeListener) {
         boolean any = false;
         KeyRange range = KeyRange.of(compare.key(), compare.rangeEnd());
         RowCursor versions = state.index().versions(range, Moment.NOW);
         for (Row row = versions.next(); row != null; row = versions.next()) {
             any = true;
+            RangeRead.visited(
+                    compare.target() == Target.VALUE
+                            ? row.sizeBytes()
+                            : row.key().length(),
+                    sizeListener);
             if (!accepts(compare, order(state, compare, row))) {
                 return false;
             }

@@ -1,5 +1,6 @@
 package io.jangada.kv.mvcc;
 
+import io.jangada.kv.auth.Access;
 import io.jangada.kv.engine.Cursor;
 import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.index.Index;
@@ -53,6 +54,15 @@ public final class LeaseTable {
         for (Row row = versions.next(); row != null; row = versions.next()) {
             action.accept(row.key());
         }
+    }
+
+    /** Throws {@link KvException} unless the user may change all keys that are attached to this lease. */
+    public static void requireWritable(Index index, long id, Access user) {
+        boolean permitted = user.mayWriteAll(from -> {
+            Row row = index.ofLease(id, from).next();
+            return row == null ? null : row.key();
+        });
+        KvException.throwIf(permitted ? null : KvError.PERMISSION_DENIED);
     }
 
     /**

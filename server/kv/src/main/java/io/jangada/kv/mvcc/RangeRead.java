@@ -79,8 +79,8 @@ public final class RangeRead {
      * Returns the response.
      *
      * @param currentRevision the store's revision, which the response contains
-     * @param sizeListener receives the size in bytes of each key-value pair before it is added to the response, and the
-     *     negative size if the pair is removed again; an exception that it throws ends the read
+     * @param sizeListener receives the size in bytes of each key-value pair that the read visits, and then the negative
+     *     size if the response does not keep the pair; an exception that it throws ends the read
      */
     KvResponse.Range read(long currentRevision, LongConsumer sizeListener) {
         if (request.countOnly()) {
@@ -99,14 +99,21 @@ public final class RangeRead {
         return state.index().versions(range, moment);
     }
 
-    /** Returns the next version that passes the filters, or null. */
+    /** Returns the next version that passes the filters, or null. Reports the others as added and removed. */
     @Nullable
-    Row next(RowCursor versions) {
+    Row next(RowCursor versions, LongConsumer sizeListener) {
         Row row = versions.next();
         while (row != null && !passes(row)) {
+            visited(row.key().length(), sizeListener);
             row = versions.next();
         }
         return row;
+    }
+
+    /** Reports a pair that a read visits but does not keep. */
+    static void visited(long bytes, LongConsumer sizeListener) {
+        sizeListener.accept(bytes);
+        sizeListener.accept(-bytes);
     }
 
     /** Returns the maximum number of pairs in the response. */
@@ -131,8 +138,8 @@ public final class RangeRead {
     private KvResponse.Range inKeyOrder(long currentRevision, LongConsumer sizeListener) {
         List<Row> rows = new ArrayList<>();
         RowCursor versions = open();
-        Row row = next(versions);
-        for (; row != null && rows.size() < limit(); row = next(versions)) {
+        Row row = next(versions, sizeListener);
+        for (; row != null && rows.size() < limit(); row = next(versions, sizeListener)) {
             sizeListener.accept(bytes(row));
             rows.add(row);
         }
@@ -150,7 +157,7 @@ public final class RangeRead {
         PriorityQueue<Candidate> kept = new PriorityQueue<>(order.reversed());
         boolean more = false;
         RowCursor versions = open();
-        for (Row row = next(versions); row != null; row = next(versions)) {
+        for (Row row = next(versions, sizeListener); row != null; row = next(versions, sizeListener)) {
             sizeListener.accept(bytes(row));
             kept.add(new Candidate(row, byValue ? state.valueOf(row) : Bytes.EMPTY));
             if (kept.size() > limit()) {

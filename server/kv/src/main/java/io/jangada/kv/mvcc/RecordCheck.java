@@ -18,7 +18,7 @@ final class RecordCheck {
         }
         switch (key[0]) {
             case RecordKeys.CURRENT, RecordKeys.HISTORY -> requireVersion(value);
-            case RecordKeys.EVENT -> requireLength(value, 1);
+            case RecordKeys.EVENT -> requireEvent(key, value);
             case RecordKeys.LEASE -> requireLength(value, LeaseTable.BYTES);
             case RecordKeys.SETTINGS -> AuthRecords.settings(value, Bytes.EMPTY);
             case RecordKeys.USER -> AuthRecords.user("", value);
@@ -32,6 +32,13 @@ final class RecordCheck {
         requireLength(value, Version.MIN_BYTES);
         if (Version.version(value) < 1 || Version.create(value) < 1 || Version.mod(value) < Version.create(value)) {
             throw new IllegalArgumentException("it has impossible revisions or an impossible version");
+        }
+    }
+
+    private static void requireEvent(byte[] key, byte[] value) {
+        requireLength(value, 1);
+        if (RecordKeys.revisionOf(key) < 1 || RecordKeys.subOf(key) < 0) {
+            throw new IllegalArgumentException("it has an impossible revision or position");
         }
     }
 

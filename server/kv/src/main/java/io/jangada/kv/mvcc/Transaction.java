@@ -35,12 +35,12 @@ public final class Transaction {
     }
 
     /** Chooses the branches on this state. */
-    static Transaction choose(State state, TxnRequest request) {
-        boolean succeeded = Comparisons.hold(state, request.compare());
+    static Transaction choose(State state, TxnRequest request, LongConsumer sizeListener) {
+        boolean succeeded = Comparisons.hold(state, request.compare(), sizeListener);
         List<KvRequest> branch = succeeded ? request.success() : request.failure();
         List<Step> steps = new ArrayList<>(branch.size());
         for (KvRequest step : branch) {
-            steps.add(new Step(step, step instanceof TxnRequest txn ? choose(state, txn) : null));
+            steps.add(new Step(step, step instanceof TxnRequest txn ? choose(state, txn, sizeListener) : null));
         }
         return new Transaction(succeeded, steps);
     }
@@ -84,7 +84,7 @@ public final class Transaction {
      * @throws KvException if a read needs a revision that cannot be read
      */
     public static KvResponse.Txn read(View view, TxnRequest request, LongConsumer sizeListener) {
-        Transaction transaction = choose(view, request);
+        Transaction transaction = choose(view, request, sizeListener);
         KvException.throwIf(transaction.check(view, view.meta(), lease -> false));
         long revision = view.meta().revision();
         List<KvResponse> outlines = transaction.outlines(range -> RangeRead.outline(revision));

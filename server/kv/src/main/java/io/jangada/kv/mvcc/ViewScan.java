@@ -61,7 +61,7 @@ public final class ViewScan implements RangeScan {
     }
 
     private @Nullable Row nextRow() {
-        return returned++ < limit ? read.next(versions) : null;
+        return returned++ < limit ? read.next(versions, unused -> {}) : null;
     }
 
     @Override
@@ -72,7 +72,8 @@ public final class ViewScan implements RangeScan {
 
     @Override
     public KvResponse.Range summary() {
-        return new KvResponse.Range(revision(), List.of(), limit > 0 && read.next(versions) != null, read.count());
+        return new KvResponse.Range(
+                revision(), List.of(), limit > 0 && read.next(versions, unused -> {}) != null, read.count());
     }
 
     @Override

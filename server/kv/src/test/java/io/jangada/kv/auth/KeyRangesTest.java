@@ -7,6 +7,10 @@ import io.jangada.kv.model.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which ranges a set of permissions covers. */
@@ -78,6 +82,36 @@ class KeyRangesTest {
             covered += expected ? 1 : 0;
         }
         assertThat(covered).isBetween(2_000, 18_000);
+    }
+
+    /** Released members check each key of a lease when they apply a command, so the results must be equal. */
+    @Test
+    void aSetIsCoveredIfEachKeyIsAndTakesOneLookupForEachPermission() {
+        Random random = new Random(4);
+        List<String> words = List.of("\0", "a", "a\0", "a\0\0", "aa", "b", "b\0", "ba", "c", "d");
+        Supplier<String> word = () -> words.get(random.nextInt(words.size()));
+        int covered = 0;
+        for (int i = 0; i < 20_000; i++) {
+            List<Permission> permissions = Stream.generate(
+                            () -> permission(word.get(), random.nextBoolean() ? "" : word.get()))
+                    .limit(random.nextInt(6))
+                    .toList();
+            KeyRanges ranges = KeyRanges.of(permissions);
+            TreeSet<Bytes> keys = new TreeSet<>(Stream.generate(word)
+                    .limit(random.nextInt(8))
+                    .map(Bytes::of)
+                    .toList());
+            boolean expected = keys.stream().allMatch(key -> ranges.containsAll(key, Bytes.EMPTY));
+            AtomicInteger lookups = new AtomicInteger();
+            boolean result = ranges.containsAll(from -> {
+                lookups.incrementAndGet();
+                return keys.ceiling(from);
+            });
+            assertThat(result).as("%s %s", permissions, keys).isEqualTo(expected);
+            assertThat(lookups.get()).isLessThanOrEqualTo(permissions.size() + 1);
+            covered += expected ? 1 : 0;
+        }
+        assertThat(covered).isBetween(3_000, 17_000);
     }
 
     private static String letter(int number) {

@@ -26,6 +26,7 @@ import io.jangada.etcd.admin.TransferResponse;
 import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.kv.UsageQuery;
+import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.cluster.MemberAddress;
@@ -33,7 +34,6 @@ import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.ServerLimits;
-import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
 import java.util.HashMap;
@@ -52,6 +52,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final RaftNode<?> node;
     private final ClusterView clusterView;
     private final MembershipRequests membership;
+    private final AccessControl access;
     private final RootCalls asRoot;
     private final EtcdHeaders headers;
     private final ServerLimits limits;
@@ -62,6 +63,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         this.node = backend.node();
         this.clusterView = backend.clusterView();
         this.membership = backend.membership();
+        this.access = backend.access();
         this.asRoot = new RootCalls(backend);
         this.headers = headers;
         this.limits = limits;
@@ -110,10 +112,13 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         call.step(() -> {
             UsageQuery query = UsageMessages.query(request);
             call.concerns(query.range());
-            call.enter(CallStage.READ);
-            call.after(
-                    usage.measure(call.caller(), query, call.deadlineNanos()),
-                    result -> reads.sendNow(call, StoreReads.whole(() -> UsageMessages.response(result, headers))));
+            // Clients without the permission must not fill the queue.
+            access.require(call.caller(), query.range());
+            reads.sendLarge(call, meter -> {
+                // The scan can take most of the call's time, so a wait for memory must come before it.
+                meter.accept(UsageMessages.maxResponseBytes(query));
+                return UsageMessages.response(usage.measure(call.caller(), query, call.deadlineNanos()), headers);
+            });
         });
     }
 

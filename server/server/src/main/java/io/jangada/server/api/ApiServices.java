@@ -134,11 +134,7 @@ public final class ApiServices implements GrpcServices.Source {
 
     private WaitingClients waiting() {
         if (waiting == null) {
-            WaitingLine line = new WaitingLine(
-                    backend.store(),
-                    backend.access(),
-                    commands,
-                    backend.readPool().small());
+            WaitingLine line = new WaitingLine(backend.store(), backend.access(), commands, backend.readPool());
             waiting = new WaitingClients(commands, line, streams);
         }
         return waiting;

@@ -242,7 +242,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     private CompletableFuture<String> hash(String password, String hashed, UnaryCall<?> call) {
         if (hashed.isEmpty()) {
-            return passwords.hash(password, LoginConnection.current());
+            CompletableFuture<String> hash = passwords.hash(password, LoginConnection.current());
+            // The queue would keep the request after its charge has ended.
+            call.whenCancelled(() -> hash.cancel(false));
+            return hash;
         }
         require(password.isEmpty(), ServerError.HASHED_PASSWORD);
         return hashedPasswords.decode(hashed, call.eventLoop());

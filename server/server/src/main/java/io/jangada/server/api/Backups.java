@@ -16,6 +16,8 @@ import io.jangada.server.data.BackupWriter;
 import io.jangada.server.etcdfile.EtcdExport;
 import io.jangada.server.etcdfile.Progress;
 import io.jangada.server.etcdfile.Scratch;
+import io.jangada.server.net.Charge;
+import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.Limit;
@@ -77,7 +79,8 @@ final class Backups {
                     + " backups, which is the limit. Wait until one has ended, or use another member")));
             return;
         }
-        BlobStream blobs = new BlobStream(observer, IncomingCall.current().eventLoop());
+        Charge work = IncomingCall.current().charge().detachWork();
+        BlobStream blobs = new BlobStream(observer, IncomingCall.current().eventLoop(), work);
         observer.setOnReadyHandler(blobs::look);
         observer.setOnCancelHandler(blobs::look);
         blobs.look();
@@ -87,6 +90,7 @@ final class Backups {
         try {
             thread.start();
         } catch (Throwable e) {
+            work.close();
             free.release();
             throw e;
         }
@@ -94,6 +98,7 @@ final class Backups {
 
     private void run(Caller caller, BlobStream blobs) {
         try (BackupState state = hold()) {
+            blobs.charge(0);
             // A snapshot with users may have replaced an empty store since the call was checked.
             access.requireRoot(caller);
             if (settings.forEtcd()) {
@@ -108,6 +113,7 @@ final class Backups {
         } catch (Throwable e) {
             blobs.end(GrpcErrors.statusOf("backup", e));
         } finally {
+            blobs.work.close();
             free.release();
         }
     }
@@ -128,8 +134,8 @@ final class Backups {
     private void writeForEtcd(BackupState state, BlobStream blobs) throws ClientGoneException {
         Scratch.Place scratch = new Scratch.Place(settings.folder(), settings.reserveBytes() + MARGIN_BYTES);
         try (EtcdExport export = new EtcdExport(scratch, Map.of())) {
-            state.forEachRecord(export.andThen((key, value) -> blobs.keepAlive()));
-            Progress progress = (step, done, total) -> blobs.keepAlive();
+            state.forEachRecord(export.andThen((key, value) -> blobs.working(export)));
+            Progress progress = (step, done, total) -> blobs.working(export);
             export.write(state.appliedIndex(), state.revision(), state.compactRevision(), blobs, progress)
                     .forEach(note -> LOG.warn("the backup in etcd's format is limited: {}", note));
             LOG.info("sent a backup of revision {} with {} bytes in etcd's format", state.revision(), blobs.sent);
@@ -159,6 +165,8 @@ final class Backups {
     private final class BlobStream extends OutputStream {
         private final ServerCallStreamObserver<SnapshotResponse> observer;
         private final EventLoop eventLoop;
+        private final Charge work;
+        private long charged;
         private byte[] blob = new byte[BLOB_BYTES];
         private int filled;
         private long sent;
@@ -166,9 +174,19 @@ final class Backups {
         private boolean ready;
         private boolean cancelled;
 
-        BlobStream(ServerCallStreamObserver<SnapshotResponse> observer, EventLoop eventLoop) {
+        BlobStream(ServerCallStreamObserver<SnapshotResponse> observer, EventLoop eventLoop, Charge work) {
             this.observer = observer;
             this.eventLoop = eventLoop;
+            this.work = work;
+        }
+
+        /** Charges the next message and these further bytes. Small changes wait, because the budget has one lock. */
+        void charge(long bytes) {
+            long change = BLOB_BYTES + bytes - charged;
+            if (Math.abs(change) >= BLOB_BYTES) {
+                work.add(Use.WORK, change);
+                charged += change;
+            }
         }
 
         /** Tells the writing thread whether the client can receive more. Call this on the event loop. */
@@ -217,8 +235,9 @@ final class Backups {
             }
         }
 
-        /** Sends a message, which can be empty, if the previous one is a second old. */
-        void keepAlive() {
+        /** Charges the export. Sends a message, which can be empty, if the previous one is a second old. */
+        void working(EtcdExport export) {
+            charge(export.heapBytes());
             try {
                 if (System.nanoTime() - sentNanos >= SILENCE_NANOS) {
                     send();

@@ -8,6 +8,8 @@ import io.jangada.server.net.Charge;
 import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
 import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,8 @@ abstract class ClientStream<A> {
     private final OpenStreams streams;
     private final Runnable stop = this::stop;
     private @Nullable Future<?> deadline;
+    private @Nullable Future<?> leaderCheck;
+    private @Nullable CompletableFuture<?> lastRead;
     private boolean ended;
 
     /** Creates a stream for a call that has just been received. Call this on its event loop, then {@link #open}. */
@@ -64,8 +68,8 @@ abstract class ClientStream<A> {
     /** Called once when the stream ends, for whatever reason. */
     abstract void close();
 
-    final ServerCallStreamObserver<A> observer() {
-        return observer;
+    final IncomingCall call() {
+        return call;
     }
 
     final Charge charge() {
@@ -92,6 +96,14 @@ abstract class ClientStream<A> {
         } else {
             eventLoop().execute(action);
         }
+    }
+
+    /** Runs a read on other threads. If it throws an exception, the stream fails. Start one read at a time. */
+    final void readOn(Executor threads, Runnable read) {
+        lastRead = CompletableFuture.runAsync(read, threads).exceptionally(failure -> {
+            fail(failure);
+            return null;
+        });
     }
 
     final void send(A response) {
@@ -146,6 +158,12 @@ abstract class ClientStream<A> {
             if (deadline != null) {
                 deadline.cancel(false);
             }
+            if (leaderCheck != null) {
+                leaderCheck.cancel(false);
+            }
+            if (lastRead != null) {
+                charge().keepUntil(lastRead);
+            }
             close();
         }
     }
@@ -156,7 +174,7 @@ abstract class ClientStream<A> {
         if (!known && now - lastSeenNanos > streams.leaderPatienceNanos()) {
             fail(ServerError.NO_LEADER.status());
         } else if (!ended) {
-            eventLoop()
+            leaderCheck = eventLoop()
                     .schedule(
                             () -> checkLeader(known ? now : lastSeenNanos), LEADER_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }

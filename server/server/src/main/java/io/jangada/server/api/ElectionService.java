@@ -32,8 +32,6 @@ import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +51,6 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final WaitingLine line;
     private final WaitingClients waiting;
     private final ServerLimits limits;
-    private final Executor reads;
     private final StoreReads responses;
     private final OpenStreams streams;
 
@@ -71,7 +68,6 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         this.line = waiting.line();
         this.waiting = waiting;
         this.limits = limits;
-        this.reads = backend.readPool().small();
         this.responses = new StoreReads(backend.readPool());
         this.streams = streams;
     }
@@ -154,13 +150,13 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         UnaryCall<LeaderResponse> call = UnaryCall.begin("leader", observer, limits);
         Bytes prefix = WaitingLine.prefix(ByteStrings.of(request.getName()));
-        Function<LongConsumer, LeaderResponse> query = StoreReads.whole(() -> {
-            KeyValue first = access.read(call.caller(), all(prefix), () -> line.first(prefix));
+        Function<LongConsumer, LeaderResponse> query = meter -> {
+            KeyValue first = access.read(call.caller(), all(prefix), () -> line.first(prefix, meter));
             if (first == null) {
                 throw new ExplainedException(NO_LEADER);
             }
             return response(first);
-        });
+        };
         call.step(() -> call.after(commands.readBarrier(call), index -> responses.send(call, query)));
     }
 
@@ -232,21 +228,17 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
             reading = true;
             charge().withWork(READ_BYTES, () -> {
                 try {
-                    reads.execute(this::read);
-                } catch (RejectedExecutionException e) {
+                    readOn(line.threadsFor(prefix), this::read);
+                } catch (RuntimeException e) {
                     fail(e);
                 }
             });
         }
 
         private void read() {
-            try {
-                skipChanges();
-                KeyValue first = line.first(prefix);
-                inOrder(() -> report(first));
-            } catch (RuntimeException e) {
-                fail(e);
-            }
+            skipChanges();
+            KeyValue first = line.first(prefix, unused -> {});
+            inOrder(() -> report(first));
         }
 
         /** Moves the watch to the newest state, which is all that matters. */

@@ -2,8 +2,6 @@ package io.jangada.server.api;
 
 import io.jangada.kv.StoreUsage;
 import io.jangada.kv.UsageQuery;
-import io.jangada.kv.model.KvException;
-import io.jangada.kv.model.RangeRequest;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.RegularCheck;
 import io.jangada.server.net.ServerError;
@@ -11,8 +9,6 @@ import io.jangada.server.net.ServerException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** Measures the keys of this member by prefix. It needs no leader. Thread-safe. */
@@ -83,24 +79,16 @@ public final class KeyUsage {
     }
 
     /**
-     * Measures on another thread. The future fails unless the caller may read all keys with the prefix.
+     * Scans the index, which can take seconds. Fails unless the caller may read all keys with the prefix.
      *
      * @param deadlineNanos a {@link System#nanoTime}; shortly before it, the scan stops with an incomplete result
      */
-    public CompletableFuture<Result> measure(Caller caller, UsageQuery query, long deadlineNanos) {
+    Result measure(Caller caller, UsageQuery query, long deadlineNanos) {
         long stopNanos = deadlineNanos - (deadlineNanos - System.nanoTime()) / 5;
-        RangeRequest range = query.range();
-        try {
-            backend.access().require(caller, range);
-            if (backend.alarms().isCorrupt()) {
-                throw new ServerException(ServerError.CORRUPT);
-            }
-            return CompletableFuture.supplyAsync(
-                    () -> backend.access().read(caller, range, () -> scan(query, stopNanos)),
-                    backend.readPool().large());
-        } catch (KvException | ServerException | RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(e);
+        if (backend.alarms().isCorrupt()) {
+            throw new ServerException(ServerError.CORRUPT);
         }
+        return backend.access().read(caller, query.range(), () -> scan(query, stopNanos));
     }
 
     private Result scan(UsageQuery query, long stopNanos) {

@@ -52,6 +52,9 @@ final class KvService extends KVGrpc.KVImplBase {
      */
     private static final int MAX_SCANS = 1_000;
 
+    /** The same limit applies to the values that a write compares on every member. A range counts as this many. */
+    private static final int RANGE_VALUES = 50;
+
     private final ClusterRequests<KvResponse> requests;
     private final KeyValueStore store;
     private final EtcdHeaders headers;
@@ -166,10 +169,12 @@ final class KvService extends KVGrpc.KVImplBase {
         UnaryCall<TxnResponse> call = UnaryCall.begin("txn", observer, limits);
         call.step(() -> {
             io.jangada.kv.model.TxnRequest txn = RequestDecoder.txn(request);
-            if (TxnRequests.scans(txn) > Math.max(MAX_SCANS, limits.maxTxnOps())) {
+            boolean readOnly = TxnRequests.isReadOnly(txn);
+            int cost = Math.max(TxnRequests.scans(txn), readOnly ? 0 : TxnRequests.comparedValues(txn, RANGE_VALUES));
+            if (cost > Math.max(MAX_SCANS, limits.maxTxnOps())) {
                 throw new KvException(KvError.TOO_MANY_OPS);
             }
-            if (TxnRequests.isReadOnly(txn)) {
+            if (readOnly) {
                 call.concerns(txn);
                 RequestRules.check(txn, limits.maxTxnOps());
                 read(

@@ -13,10 +13,7 @@ import io.jangada.etcd.rpc.LeaseStatus;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
 import io.jangada.kv.KeyValueStore;
-import io.jangada.kv.auth.Access;
 import io.jangada.kv.model.Bytes;
-import io.jangada.kv.model.KvError;
-import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
@@ -24,12 +21,9 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.config.ServerLimits;
-import io.jangada.server.net.Charge;
-import io.jangada.server.net.ClientBudget.Use;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +40,6 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final ServerLimits limits;
     private final StoreReads reads;
     private final OpenStreams streams;
-    /** Accepts all tasks, so that a flood of reads ends no lease. */
-    private final Executor keyChecks;
 
     LeaseService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits, OpenStreams streams) {
         this.store = backend.store();
@@ -57,7 +49,6 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         this.limits = limits;
         this.reads = new StoreReads(backend.readPool());
         this.streams = streams;
-        this.keyChecks = backend.readPool().parts();
     }
 
     @Override
@@ -147,11 +138,6 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         private final Caller caller = Caller.current();
         private @Nullable StandingPermission permission;
-        /** The last check of the keys of a lease. The checks of a stream run one after the other. */
-        private CompletableFuture<?> checked = CompletableFuture.completedFuture(null);
-
-        /** Pending renewals stay in memory after the end of the stream, so they have a charge of their own. */
-        private final Charge memory = charge().detachWork();
 
         private int pending;
 
@@ -164,13 +150,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             long id = request.getID();
             CompletableFuture<Renewal> renewing = renewIfPermitted(id);
             pending++;
-            memory.add(Use.WORK, RENEWAL_BYTES);
+            charge().addUntil(renewing, RENEWAL_BYTES);
             renewing.whenComplete((renewal, failure) -> inOrder(() -> {
                 pending--;
-                memory.add(Use.WORK, -RENEWAL_BYTES);
-                if (hasEnded()) {
-                    close();
-                }
                 if (failure != null) {
                     fail(failure);
                     return;
@@ -189,17 +171,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             if (permission == null) {
                 permission = new StandingPermission(access, caller, null);
             }
-            Access user = permission.access();
-            if (user.isRoot()) {
-                return commands.renew(id, eventLoop());
-            }
-            checked = checked.thenRunAsync(
-                    () -> store.forEachKeyOfLease(
-                            id,
-                            key -> KvException.throwIf(
-                                    user.mayWrite(key, Bytes.EMPTY) ? null : KvError.PERMISSION_DENIED)),
-                    keyChecks);
-            return checked.thenCompose(permitted -> commands.renew(id, eventLoop()));
+            store.requireWritableLease(id, permission.access());
+            return commands.renew(id, eventLoop());
         }
 
         @Override
@@ -214,9 +187,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         @Override
         void close() {
-            if (pending == 0) {
-                memory.close();
-            }
+            // Pending renewals are shared with other streams, so they continue.
         }
     }
 }

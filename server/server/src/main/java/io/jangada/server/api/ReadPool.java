@@ -1,17 +1,17 @@
 package io.jangada.server.api;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Threads that read ranges, so that no event loop is blocked. If a queue is full, a task is rejected with
  * {@link java.util.concurrent.RejectedExecutionException}.
  *
- * @param small reads responses that are not known to be large
- * @param large reads or measures large responses
+ * @param small reads responses that are not known to be large or costly
+ * @param large reads or measures large or costly responses
  * @param parts accepts all tasks, because a response that has begun cannot be rejected. Each stream has at most one
  * @param wholeStore runs reads of the whole store, which can take minutes, one at a time
  */
@@ -22,20 +22,20 @@ public record ReadPool(
 
     public ReadPool(int threadCount, int maxQueued) {
         this(
-                threads("jangada-read-", threadCount, maxQueued),
-                threads("jangada-large-read-", 2, maxQueued),
-                threads("jangada-part-read-", 2, Integer.MAX_VALUE),
-                threads("jangada-store-read-", 1, MAX_WHOLE_STORE_READS));
+                threads("jangada-read", threadCount, maxQueued),
+                threads("jangada-large-read", 2, maxQueued),
+                threads("jangada-part-read", 2, Integer.MAX_VALUE),
+                threads("jangada-store-read", 1, MAX_WHOLE_STORE_READS));
     }
 
     private static ThreadPoolExecutor threads(String name, int count, int maxQueued) {
-        AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count, count, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(maxQueued), task -> {
-                    Thread thread = new Thread(task, name + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                count,
+                count,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(maxQueued),
+                new DefaultThreadFactory(name, true));
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

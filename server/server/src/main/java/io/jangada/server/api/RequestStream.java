@@ -3,25 +3,21 @@ package io.jangada.server.api;
 import io.grpc.stub.StreamObserver;
 
 /**
- * A client stream with any number of requests. While the client does not read its responses, the server receives no
- * further requests, so that the responses cannot fill the memory.
+ * A client stream with any number of requests. It receives none while the client does not read its responses.
  *
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
 abstract class RequestStream<Q, A> extends ClientStream<A> implements StreamObserver<Q> {
-    private boolean receiving;
     private boolean allReceived;
 
     RequestStream(StreamObserver<A> observer, OpenStreams streams) {
         super(observer, streams);
-        observer().disableAutoRequest();
     }
 
     /** Starts to receive requests. */
     final StreamObserver<Q> begin() {
         open();
-        receiveNext();
         return this;
     }
 
@@ -33,16 +29,14 @@ abstract class RequestStream<Q, A> extends ClientStream<A> implements StreamObse
     /** Returns whether there is nothing to send any longer unless the client sends another request. */
     abstract boolean isDone();
 
-    private void receiveNext() {
-        if (!receiving && !allReceived && isReady() && canReceive()) {
-            receiving = true;
-            observer().request(1);
-        }
+    /** Call this when the result of {@link #canReceive} may have changed. Waiting requests are handled at once. */
+    final void updateReceiving() {
+        call().setSuspended(!canReceive());
     }
 
     @Override
     void ready() {
-        receiveNext();
+        updateReceiving();
         completeIfDone();
     }
 
@@ -54,7 +48,6 @@ abstract class RequestStream<Q, A> extends ClientStream<A> implements StreamObse
 
     @Override
     public final void onNext(Q request) {
-        receiving = false;
         if (hasEnded()) {
             return;
         }
@@ -63,7 +56,7 @@ abstract class RequestStream<Q, A> extends ClientStream<A> implements StreamObse
         } catch (RuntimeException e) {
             fail(e);
         }
-        receiveNext();
+        updateReceiving();
     }
 
     @Override

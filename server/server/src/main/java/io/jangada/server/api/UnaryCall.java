@@ -44,6 +44,9 @@ final class UnaryCall<T extends MessageLite> extends TimedCall {
     /** Releases the memory of the response objects, or of the work for a call that was canceled. */
     private volatile Runnable release = () -> {};
 
+    /** The latest future that this call waits for. */
+    private volatile CompletableFuture<?> awaited = CompletableFuture.completedFuture(null);
+
     private volatile boolean executed;
     private volatile boolean ended;
     /** True if the call has ended with its response. Only for the event loop. */
@@ -195,6 +198,7 @@ final class UnaryCall<T extends MessageLite> extends TimedCall {
 
     /** When the future completes, runs a step with its value on the same thread, or sends its failure. */
     <A> void after(CompletableFuture<A> outcome, Consumer<A> next) {
+        awaited = outcome;
         outcome.whenComplete((value, failure) -> {
             if (failure == null) {
                 step(() -> next.accept(value));
@@ -234,18 +238,23 @@ final class UnaryCall<T extends MessageLite> extends TimedCall {
         });
     }
 
-    /** The command of a canceled call stays in memory until it has an outcome, which the deadline ensures. */
+    /**
+     * A canceled call stays in memory until it has an outcome. Not every call reports one, so the charge also ends at
+     * the deadline, unless the call waits for a command with a later one.
+     */
     private synchronized void cancelled() {
         LOG.debug("the client canceled its call of {}", method);
         if (!ended) {
             noteIfSlow("canceled by the client", 0);
         }
         ended = true;
-        Charge work = charge().detachWork();
-        Future<?> late = eventLoop.schedule(work::close, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        CompletableFuture<?> done = new CompletableFuture<>();
+        charge().keepUntil(done);
+        Runnable expire = () -> awaited.whenComplete((value, failure) -> done.complete(null));
+        Future<?> late = eventLoop.schedule(expire, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         release = () -> {
             late.cancel(false);
-            work.close();
+            done.complete(null);
         };
         endAction.run();
         cancelAction.run();

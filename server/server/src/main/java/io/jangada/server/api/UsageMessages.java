@@ -12,6 +12,9 @@ import io.jangada.server.net.ExplainedException;
 final class UsageMessages {
     private static final int DEFAULT_LIMIT = 20;
 
+    /** The encoded size of a group without its name, and of the header. */
+    private static final int NUMBERS_BYTES = 64;
+
     private UsageMessages() {}
 
     static UsageQuery query(UsageRequest request) {
@@ -35,6 +38,11 @@ final class UsageMessages {
         } catch (IllegalArgumentException e) {
             throw new ExplainedException(Status.INVALID_ARGUMENT.withDescription("etcdserver: " + e.getMessage()));
         }
+    }
+
+    /** Returns an upper bound for the size of the response: its groups, the total, and the other fields. */
+    static long maxResponseBytes(UsageQuery query) {
+        return (query.limit() + 2L) * (query.prefix().length() + UsageQuery.MAX_NAME_BYTES + NUMBERS_BYTES);
     }
 
     static UsageResponse response(KeyUsage.Result result, EtcdHeaders headers) {

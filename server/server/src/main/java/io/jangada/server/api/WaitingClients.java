@@ -23,6 +23,9 @@ import java.util.concurrent.TimeUnit;
 final class WaitingClients {
     private static final long TTL_SECONDS = 60;
 
+    /** The key of a client that leaves exists in its place, in the prefix, and twice in the command. */
+    private static final long LEAVING_KEY_COPIES = 4;
+
     private final Commands commands;
     private final WaitingLine line;
     private final OpenStreams streams;
@@ -119,8 +122,10 @@ final class WaitingClients {
             }
         }
 
+        /** The command outlasts the call, so it has a charge of its own. */
         private void leave(Place place) {
-            line.leave(place, Caller.SERVER, call.eventLoop());
+            long bytes = LEAVING_KEY_COPIES * place.key().length();
+            call.charge().addUntil(line.leave(place, Caller.SERVER, call.eventLoop()), bytes);
         }
     }
 }

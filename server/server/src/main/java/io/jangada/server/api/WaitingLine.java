@@ -25,8 +25,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,16 +34,19 @@ import org.jspecify.annotations.Nullable;
  * election. Keys end with the lease of their owner, as in etcd's client libraries, so both can compete.
  */
 final class WaitingLine {
+    /** The most keys that a search in a line visits on the threads for small reads. */
+    private static final int SHORT_LINE_KEYS = 10_000;
+
     private final KeyValueStore store;
     private final AccessControl access;
     private final Commands commands;
-    private final Executor reads;
+    private final ReadPool threads;
 
-    WaitingLine(KeyValueStore store, AccessControl access, Commands commands, Executor reads) {
+    WaitingLine(KeyValueStore store, AccessControl access, Commands commands, ReadPool threads) {
         this.store = store;
         this.access = access;
         this.commands = commands;
-        this.reads = reads;
+        this.threads = threads;
     }
 
     /**
@@ -113,28 +116,23 @@ final class WaitingLine {
         return new Compare(Compare.Result.EQUAL, Compare.Target.CREATE, key, Bytes.EMPTY, revision, Bytes.EMPTY);
     }
 
-    /** Returns the first key in the line, or null. */
-    @Nullable
-    KeyValue first(Bytes prefix) {
-        return one(prefix, SortOrder.ASCEND, 0);
+    /** Returns the threads for a search in a line. It visits every key, and a client can name any prefix. */
+    Executor threadsFor(Bytes prefix) {
+        RangeRequest count = new RangeRequest(
+                prefix, endOf(prefix), 0, 0, SortOrder.NONE, SortTarget.KEY, true, false, true, 0, 0, 0, 0);
+        return store.range(count).count() > SHORT_LINE_KEYS ? threads.large() : threads.small();
     }
 
-    private @Nullable KeyValue one(Bytes prefix, SortOrder order, long maxCreateRevision) {
-        List<KeyValue> found = store.range(new RangeRequest(
-                        prefix,
-                        endOf(prefix),
-                        1,
-                        0,
-                        order,
-                        SortTarget.CREATE,
-                        true,
-                        false,
-                        false,
-                        0,
-                        0,
-                        0,
-                        maxCreateRevision))
-                .kvs();
+    /** Returns the first key in the line, or null. The meter is that of {@link StoreReads}. */
+    @Nullable
+    KeyValue first(Bytes prefix, LongConsumer meter) {
+        return one(prefix, SortOrder.ASCEND, 0, meter);
+    }
+
+    private @Nullable KeyValue one(Bytes prefix, SortOrder order, long maxCreateRevision, LongConsumer meter) {
+        RangeRequest request = new RangeRequest(
+                prefix, endOf(prefix), 1, 0, order, SortTarget.CREATE, true, false, false, 0, 0, 0, maxCreateRevision);
+        List<KeyValue> found = store.range(request, meter).kvs();
         return found.isEmpty() ? null : found.get(0);
     }
 
@@ -169,8 +167,8 @@ final class WaitingLine {
         /** Looks at the line again, on another thread. */
         void check() {
             try {
-                reads.execute(this::look);
-            } catch (RejectedExecutionException e) {
+                (first.isDone() ? threads.small() : threadsFor(place.prefix())).execute(this::look);
+            } catch (RuntimeException e) {
                 first.completeExceptionally(e);
                 stopWatching();
             }
@@ -188,7 +186,7 @@ final class WaitingLine {
                     first.completeExceptionally(new KvException(KvError.LEASE_NOT_FOUND));
                     return;
                 }
-                KeyValue before = one(place.prefix(), SortOrder.DESCEND, place.createdAt() - 1);
+                KeyValue before = one(place.prefix(), SortOrder.DESCEND, place.createdAt() - 1, unused -> {});
                 if (before == null) {
                     first.complete(null);
                     return;

@@ -68,8 +68,8 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
      */
     private @Nullable ClientWatch unfinished;
 
-    /** A request that has arrived between two fragments, and waits for the last one. */
-    private @Nullable WatchRequest postponed;
+    /** True while {@link #deliverQueued} waits for a turn of the connection. */
+    private boolean awaitsTurn;
 
     private long nextId;
     /** The store's revision when the client requested a progress report; 0 if it waits for none. */
@@ -89,10 +89,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     @Override
     void handle(WatchRequest request) {
-        if (unfinished != null) {
-            postponed = request;
-            return;
-        }
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
@@ -108,7 +104,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     @Override
     boolean canReceive() {
-        return postponed == null;
+        return unfinished == null;
     }
 
     @Override
@@ -256,8 +252,22 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     @Override
     void ready() {
+        if (!awaitsTurn) {
+            awaitsTurn = true;
+            call().turns().start(this::deliverQueued);
+        }
+    }
+
+    /** Flow control does not limit the work for events that filters drop, so the turn does. */
+    private void deliverQueued() {
+        awaitsTurn = false;
         try {
-            for (handlePostponed(); isReady() && !queue.isEmpty() && !delivering; handlePostponed()) {
+            // Requests that have arrived between two fragments come before the next response.
+            for (updateReceiving(); isReady() && !queue.isEmpty() && !delivering; updateReceiving()) {
+                if (!call().turns().hasTime()) {
+                    ready();
+                    return;
+                }
                 ClientWatch watch =
                         unfinished != null ? unfinished : queue.iterator().next();
                 queue.remove(watch);
@@ -272,14 +282,6 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
             fail(e);
         }
         super.ready();
-    }
-
-    private void handlePostponed() {
-        WatchRequest request = postponed;
-        if (request != null && unfinished == null && !hasEnded()) {
-            postponed = null;
-            handle(request);
-        }
     }
 
     /** Reads and delivers the next changes of a watch as soon as there is memory for them. */
@@ -321,13 +323,9 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
 
     private <T> void readOnOtherThread(Supplier<T> read, Consumer<T> then) {
         delivering = true;
-        service.storeReads().execute(() -> {
-            try {
-                T result = read.get();
-                inOrder(() -> resume(() -> then.accept(result)));
-            } catch (RuntimeException e) {
-                fail(e);
-            }
+        readOn(service.storeReads(), () -> {
+            T result = read.get();
+            inOrder(() -> resume(() -> then.accept(result)));
         });
     }
 
@@ -336,6 +334,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         delivering = false;
         try {
             step.run();
+            updateReceiving();
         } catch (RuntimeException e) {
             fail(e);
         }

@@ -38,6 +38,9 @@ final class SimpleTokens implements Tokens {
 
     private static final int MAX_EXTENSIONS = 10_000;
 
+    /** The extended tokens in the heap of each member. At this number, tokens expire although they are in use. */
+    private static final int MAX_EXTENDED = 100_000;
+
     /** The memory of an ID in the set of used tokens. */
     private static final long USED_BYTES = 96;
 
@@ -127,7 +130,9 @@ final class SimpleTokens implements Tokens {
         if (left <= 0) {
             return false;
         }
-        if (left <= ttlSeconds && used.size() < MAX_EXTENSIONS && used.add(id)) {
+        // Only an extension removes expired tokens, so one is always possible.
+        int free = Math.max(1, MAX_EXTENDED - state.tokens().size());
+        if (left <= ttlSeconds && used.size() < Math.min(free, MAX_EXTENSIONS) && used.add(id)) {
             budget.addShared(USED_BYTES);
         }
         return true;

@@ -10,6 +10,7 @@ import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.server.net.ServerException;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +26,8 @@ public final class StandingPermission {
     /** The user at the first check with authentication enabled. */
     private @Nullable User user;
 
-    private @Nullable AuthState checked;
-    private Access access = Access.ALL;
+    /** The state at the last successful check. Weak, so that idle calls keep no old states in memory. */
+    private @Nullable WeakReference<AuthState> checked;
 
     /** Creates the permission to read a range of keys. */
     public StandingPermission(AccessControl control, Caller caller, Bytes key, Bytes rangeEnd) {
@@ -47,15 +48,9 @@ public final class StandingPermission {
 
     /** Throws {@link KvException} if the permission has ended. Call this before each response or change. */
     public synchronized void check() {
-        AuthState now = control.state();
-        if (now == checked) {
-            return;
+        if (checked == null || !checked.refersTo(control.state())) {
+            access();
         }
-        access = now.isEnabled() ? accessIn(now) : Access.ALL;
-        if (request != null) {
-            RequestAccess.check(access, request, lease -> List.of());
-        }
-        checked = now;
     }
 
     private Access accessIn(AuthState state) {
@@ -76,7 +71,12 @@ public final class StandingPermission {
 
     /** Checks the permission, and returns the current permissions of its user. */
     public synchronized Access access() {
-        check();
+        AuthState now = control.state();
+        Access access = now.isEnabled() ? accessIn(now) : Access.ALL;
+        if (request != null) {
+            RequestAccess.check(access, request, lease -> List.of());
+        }
+        checked = new WeakReference<>(now);
         return access;
     }
 }

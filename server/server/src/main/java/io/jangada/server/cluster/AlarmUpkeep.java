@@ -126,7 +126,8 @@ public final class AlarmUpkeep {
         } else if (indexIsFull) {
             String detail = INDEX_DETAIL + indexBytes + " bytes of memory, and the limit is a third of the heap, "
                     + KeyValueStore.maxIndexBytes()
-                    + ". Delete keys and compact, or raise the heap (-Xmx in JANGADA_JAVA_OPTS)";
+                    + ". Delete keys and compact, remove leases, users or roles, or raise the heap (-Xmx in"
+                    + " JANGADA_JAVA_OPTS)";
             change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
         } else if (isExceeded) {
             String detail = "the store has " + used + " bytes, more than --quota-backend-bytes " + quotaBytes

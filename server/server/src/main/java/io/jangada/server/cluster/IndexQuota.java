@@ -3,6 +3,9 @@ package io.jangada.server.cluster;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.core.model.Membership;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.auth.AuthState;
+import io.jangada.kv.model.AlarmChangeRequest;
+import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
@@ -22,6 +25,7 @@ import java.util.function.Supplier;
  * Proposes the commands of clients so that the index of the store fits into the memory of every member. Thread-safe.
  *
  * <ul>
+ *   <li>Leases, alarms, users and roles {@linkplain KeyValueStore#indexBytes count} as part of the index.
  *   <li>A member cannot refuse a committed command. So the limit is the smallest one that any member has
  *       {@linkplain MemberAddress#maxIndexBytes announced}, also if that member is down or lags.
  *   <li>While the index is at the limit, commands that add to it are rejected.
@@ -29,8 +33,14 @@ import java.util.function.Supplier;
  * </ul>
  */
 public final class IndexQuota {
-    /** An upper bound for the memory of a key or a lease, without the bytes of the key. */
+    /** An upper bound for the memory of a key, a lease or an alarm, without the bytes of the key. */
     private static final long ENTRY_BYTES = 192;
+
+    /**
+     * The weight of a put that keeps its value. The store writes that value again, so small commands could otherwise
+     * fill the disk before its limits react.
+     */
+    private static final long KEPT_VALUE_BYTES = 256 << 10;
 
     private static final int SHARE_IN_PROGRESS = 16;
 
@@ -76,15 +86,19 @@ public final class IndexQuota {
                 : member.requests().propose(command, attempt -> reserve(bytes, attempt), deadlineNanos, timer);
     }
 
-    /** Returns by how many bytes the request can grow the index at most. */
+    /** Returns at least the bytes by which the request can grow the index. */
     private static long growthOf(KvRequest request) {
         if (request instanceof PutRequest put) {
-            return ENTRY_BYTES + put.key().length();
+            return ENTRY_BYTES + put.key().length() + (put.ignoreValue() ? KEPT_VALUE_BYTES : 0);
         }
         if (request instanceof TxnRequest txn) {
             return Math.max(growthOf(txn.success()), growthOf(txn.failure()));
         }
-        return request instanceof LeaseGrantRequest ? ENTRY_BYTES : 0;
+        if (request instanceof AuthRequest change) {
+            return AuthState.growthOf(change);
+        }
+        boolean raisesAlarm = request instanceof AlarmChangeRequest change && change.raise();
+        return raisesAlarm || request instanceof LeaseGrantRequest ? ENTRY_BYTES : 0;
     }
 
     private static long growthOf(List<KvRequest> branch) {

@@ -59,23 +59,26 @@ public final class NearestName {
 
     /** Returns the number of characters to insert, delete, replace or swap with their neighbor. */
     private static int edits(String from, String to) {
-        int[][] edits = new int[from.length() + 1][to.length() + 1];
+        // A row depends only on the two before it.
+        int[][] rows = new int[3][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {
+            int[] row = rows[i % 3];
+            int[] previous = rows[(i + 2) % 3];
             for (int j = 0; j <= to.length(); j++) {
                 if (i == 0 || j == 0) {
-                    edits[i][j] = i + j;
+                    row[j] = i + j;
                     continue;
                 }
-                int change = edits[i - 1][j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                edits[i][j] = Math.min(change, 1 + Math.min(edits[i - 1][j], edits[i][j - 1]));
+                int change = previous[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+                row[j] = Math.min(change, 1 + Math.min(previous[j], row[j - 1]));
                 if (i > 1
                         && j > 1
                         && from.charAt(i - 1) == to.charAt(j - 2)
                         && from.charAt(i - 2) == to.charAt(j - 1)) {
-                    edits[i][j] = Math.min(edits[i][j], 1 + edits[i - 2][j - 2]);
+                    row[j] = Math.min(row[j], 1 + rows[(i + 1) % 3][j - 2]);
                 }
             }
         }
-        return edits[from.length()][to.length()];
+        return rows[from.length() % 3][to.length()];
     }
 }

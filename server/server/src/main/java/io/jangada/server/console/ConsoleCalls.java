@@ -84,12 +84,9 @@ final class ConsoleCalls {
                     case "transfer-at-leader" -> caller -> transferAtLeader(caller, exchange.parameters("target"));
                     default -> null;
                 };
-        if (report == null) {
-            return null;
-        }
-        exchange.charge()
-                .withWork(REPORT_BYTES, () -> exchange.respond(respond(name, report, callerOf(exchange), gateway)));
-        return Exchange.Listener.NONE;
+        return report == null
+                ? null
+                : exchange.respond(REPORT_BYTES, () -> respond(name, report, callerOf(exchange), gateway));
     }
 
     private static Caller callerOf(Exchange exchange) {

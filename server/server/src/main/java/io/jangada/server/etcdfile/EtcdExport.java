@@ -74,6 +74,11 @@ public final class EtcdExport implements BiConsumer<byte[], byte[]>, Closeable {
         }
     }
 
+    /** Returns the memory that depends on the records. */
+    public long heapBytes() {
+        return puts.heapBytes() + rows.heapBytes() + tables.heapBytes();
+    }
+
     private void addVersion(KeyValue version, byte order) throws IOException {
         var message = io.jangada.etcd.mvcc.KeyValue.newBuilder()
                 .setKey(EtcdSchema.byteString(version.key()))

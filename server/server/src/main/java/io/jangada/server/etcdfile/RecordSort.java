@@ -63,6 +63,11 @@ final class RecordSort implements Closeable {
         }
     }
 
+    /** Returns the memory of the current run, and of the buffers that merge the others. */
+    long heapBytes() {
+        return itemBytes + (long) runEnds.size() * READ_BYTES;
+    }
+
     private void endRun() throws IOException {
         if (items.isEmpty()) {
             return;

@@ -33,6 +33,7 @@ final class TableExport implements Closeable {
     private AuthState.Settings settings = AuthState.EMPTY.settings();
     private boolean hasRootLogin;
     private boolean hasAlarms;
+    private long keptBytes;
 
     /** @param passwords the new passwords of some users, by their names */
     TableExport(Scratch.Place scratch, Map<String, String> passwords) {
@@ -85,7 +86,7 @@ final class TableExport implements Closeable {
                 .setPassword(ByteString.copyFromUtf8(hash))
                 .addAllRoles(user.roles())
                 .setOptions(UserAddOptions.newBuilder().setNoPassword(hash.isEmpty()));
-        users.put(name, message.build().toByteArray());
+        keep(users, name, message.build().toByteArray());
     }
 
     private void addRole(Bytes name, byte[] record) {
@@ -96,7 +97,16 @@ final class TableExport implements Closeable {
                     .setKey(EtcdSchema.byteString(permission.key()))
                     .setRangeEnd(EtcdSchema.byteString(permission.rangeEnd())));
         }
-        roles.put(name, message.build().toByteArray());
+        keep(roles, name, message.build().toByteArray());
+    }
+
+    private void keep(Map<Bytes, byte[]> bucket, Bytes name, byte[] message) {
+        bucket.put(name, message);
+        keptBytes += (long) name.length() + message.length;
+    }
+
+    long heapBytes() {
+        return keptBytes + leases.heapBytes();
     }
 
     /** Adds the buckets. Call this after the last record. */

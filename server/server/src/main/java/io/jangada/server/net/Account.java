@@ -5,6 +5,7 @@ import io.jangada.server.net.ClientBudget.Use;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -86,6 +87,15 @@ public final class Account {
     /** Logs and counts that a limit refuses something of this connection. */
     public void refused(Limit limit) {
         budget.refused(limit, address);
+    }
+
+    /** Gives each unsent response a time limit if it has none, and returns whether there is such a response. */
+    boolean limitUnsentResponses() {
+        synchronized (budget) {
+            List<Charge> unsent = charges.stream().filter(Charge::isSending).toList();
+            unsent.forEach(Charge::limitResponseTime);
+            return !unsent.isEmpty();
+        }
     }
 
     /** Ends the connection. Its charges count until they are closed. */

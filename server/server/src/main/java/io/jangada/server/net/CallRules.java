@@ -2,9 +2,11 @@ package io.jangada.server.net;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.ClientBudget.Use;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -14,28 +16,23 @@ import java.util.function.Consumer;
  * @param maxMessageBytes the maximum size of a message
  * @param credentials gets the method of the current call, and throws an exception unless the call is from a user
  * @param busy returns whether so many requests are in progress that connections with many calls must wait
- * @param errors returns the status for an exception
+ * @param errors returns the status for the name of a call and its exception
  * @param counts receives the measurements of the calls
  */
 public record CallRules(
-        int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors, CallCounts counts) {
-    /** A larger request is unpacked and parsed only for a client with valid credentials. */
-    static final int ANONYMOUS_BYTES = 64 << 10;
-
+        int maxMessageBytes,
+        Consumer<String> credentials,
+        BooleanSupplier busy,
+        BiFunction<String, Throwable, Status> errors,
+        CallCounts counts) {
     private static final Set<String> WAITING_METHODS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
 
     /** A stream that ends as soon as its range is sent, and so has the limits of a single response. */
     private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
 
-    /** Creates rules with new counters, which know no users. */
-    public CallRules(int maxMessageBytes, Consumer<String> credentials, BooleanSupplier busy, Errors errors) {
-        this(maxMessageBytes, credentials, busy, errors, new CallCounts(() -> ""));
-    }
-
     /** Returns the status with which a call ends that failed with an exception. */
-    @FunctionalInterface
-    public interface Errors {
-        Status statusOf(String call, Throwable failure);
+    Status statusOf(String call, Throwable failure) {
+        return failure instanceof StatusRuntimeException known ? known.getStatus() : errors.apply(call, failure);
     }
 
     /** Returns whether clients decide how long a call of this method lasts. */

@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import io.jangada.server.net.ClientBudget.Holdings;
 import io.jangada.server.net.ClientBudget.Use;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -120,6 +121,21 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    /** Gives the next wait for memory its full time. */
+    void resetAge() {
+        synchronized (budget) {
+            age = 0;
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    boolean isSending() {
+        return unsentBytes > 0;
+    }
+
     long receivedBytes() {
         return receiving ? holdings.of(Use.REQUESTS) : 0;
     }
@@ -173,10 +189,36 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    /** Charges bytes for work until it is done, even if this call ends before. */
+    public void addUntil(CompletionStage<?> done, long bytes) {
+        addToAccount(bytes);
+        done.whenComplete((result, failure) -> addToAccount(-bytes));
+    }
+
+    /** Charges the current memory of this call, which is about to end, until the work that refers to it is done. */
+    public void keepUntil(CompletionStage<?> done) {
+        synchronized (budget) {
+            addUntil(done, closed ? 0 : holdings.sum() - unsentBytes);
+        }
+    }
+
+    private void addToAccount(long bytes) {
+        synchronized (budget) {
+            budget.add(account, Use.WORK, bytes);
+        }
+    }
+
     /** Revokes the call if it is still open after this time, or up to a second earlier. Replaces an earlier limit. */
     public void limitTime(Limit limit, long seconds) {
         timeLimit = limit;
         secondsLeft.set(seconds);
+    }
+
+    /** Starts the usual time for a response, unless the call has a time limit. */
+    void limitResponseTime() {
+        if (secondsLeft.get() <= 0) {
+            limitTime(Limit.RESPONSE_TIME, Limit.RESPONSE_TIME.value());
+        }
     }
 
     void endTimeLimit() {

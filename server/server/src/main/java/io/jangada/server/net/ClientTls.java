@@ -4,6 +4,7 @@ import io.jangada.api.internal.SafeText;
 import io.jangada.server.config.HttpUrl;
 import io.jangada.server.config.StartException;
 import io.jangada.server.config.TlsSettings;
+import io.jangada.transport.tls.GuardedSslHandler;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFailure;
 import io.jangada.transport.tls.TlsFiles;
@@ -161,7 +162,7 @@ public final class ClientTls implements AutoCloseable {
     }
 
     /** Charges the engine and the incomplete record of a connection. */
-    private static final class ChargedHandler extends SslHandler {
+    private static final class ChargedHandler extends GuardedSslHandler {
         private final ClientBudget budget;
         private long receivedBytes;
         private long chargedBytes;
@@ -180,6 +181,11 @@ public final class ClientTls implements AutoCloseable {
                     context.isRemoved()
                             ? 0
                             : ENGINE_BYTES + handshakeBytes + internalBuffer().capacity());
+        }
+
+        @Override
+        protected void reportRefusal(ChannelHandlerContext context, String reason) {
+            budget.refused(Limit.CONTROL_FRAMES, HttpServer.clientOf(context.channel()));
         }
 
         @Override

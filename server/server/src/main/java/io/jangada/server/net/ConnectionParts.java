@@ -7,6 +7,8 @@ package io.jangada.server.net;
  * @param sessions all connections
  * @param account the memory of this connection
  * @param turns runs the work of this connection
+ * @param calls limits the single requests that the server executes for this connection
  * @param input decides when the bytes of this connection are read
  */
-record ConnectionParts(Routes routes, HttpSessions sessions, Account account, Turns turns, Input input) {}
+record ConnectionParts(
+        Routes routes, HttpSessions sessions, Account account, Turns turns, CallWindow calls, Input input) {}

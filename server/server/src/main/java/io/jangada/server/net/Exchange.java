@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +36,11 @@ public abstract class Exchange {
 
     private final Map<String, String> commonHeaders = new LinkedHashMap<>(0);
     private final Charge charge;
-    private final Turns turns;
-    private @Nullable QueryStringDecoder target;
+    private final ConnectionParts connection;
+    private @Nullable CompletionStage<?> pending;
 
     Exchange(ConnectionParts connection) {
-        this.turns = connection.turns();
+        this.connection = connection;
         this.charge = connection.account().charge(this::revoked);
     }
 
@@ -86,15 +87,25 @@ public abstract class Exchange {
     }
 
     final Turns turns() {
-        return turns;
+        return connection.turns();
     }
 
-    /** Charges the headers of a request whose content is still to come, and returns their memory. */
-    final long chargeHeaders(Iterator<Map.Entry<CharSequence, CharSequence>> headers) {
+    final CallWindow calls() {
+        return connection.calls();
+    }
+
+    /**
+     * Charges the headers of a request whose content is still to come, and returns their memory.
+     *
+     * @param copies how often each value can be in memory
+     */
+    final long chargeHeaders(Iterator<Map.Entry<CharSequence, CharSequence>> headers, long copies) {
         long bytes = CALL_BYTES;
         while (headers.hasNext()) {
             Map.Entry<CharSequence, CharSequence> header = headers.next();
-            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+            bytes += HEADER_BYTES
+                    + header.getKey().length()
+                    + copies * header.getValue().length();
         }
         charge.add(Use.REQUESTS, bytes);
         charge.setReceiving(true);
@@ -159,21 +170,19 @@ public abstract class Exchange {
     }
 
     public final String path() {
-        return decoded().path();
+        String target = target();
+        int query = target.indexOf('?');
+        return decoded(query < 0 ? target : target.substring(0, query)).path();
     }
 
     /** Returns all values of a parameter in the query. */
     public final List<String> parameters(String name) {
-        return decoded().parameters().getOrDefault(name, List.of());
+        return decoded(target()).parameters().getOrDefault(name, List.of());
     }
 
-    private QueryStringDecoder decoded() {
-        QueryStringDecoder known = target;
-        if (known == null) {
-            known = new QueryStringDecoder(LONE_PERCENT.matcher(target()).replaceAll("%25"));
-            target = known;
-        }
-        return known;
+    /** The result can be several times as large as the target, so it is not kept. */
+    private static QueryStringDecoder decoded(String target) {
+        return new QueryStringDecoder(LONE_PERCENT.matcher(target).replaceAll("%25"));
     }
 
     /** Sends a complete response. */
@@ -188,13 +197,28 @@ public abstract class Exchange {
         end();
     }
 
-    /** Sends the response when it is available, on whatever thread. */
-    public final void respond(CompletionStage<Response> response) {
-        response.whenComplete((value, failure) -> eventLoop()
-                        .execute(() -> respond(
-                                failure == null
-                                        ? value
-                                        : Response.text(500, "Internal Server Error: " + failure + "\n"))))
-                .toCompletableFuture();
+    /**
+     * Creates a response as soon as there is this much memory for it, and sends it when it is available.
+     *
+     * @return the listener for this exchange
+     */
+    public final Listener respond(long bytes, Supplier<CompletionStage<Response>> source) {
+        charge.withWork(bytes, () -> {
+            // The client can leave between the grant of the memory and this action.
+            if (!charge.isClosed()) {
+                pending = source.get()
+                        .exceptionally(failure -> Response.text(500, "Internal Server Error: " + failure + "\n"))
+                        .thenAcceptAsync(this::respond, eventLoop());
+            }
+        });
+        return new Listener() {
+            /** The pending response keeps this exchange and its headers in memory. */
+            @Override
+            public void canceled() {
+                if (pending != null) {
+                    charge.keepUntil(pending);
+                }
+            }
+        };
     }
 }

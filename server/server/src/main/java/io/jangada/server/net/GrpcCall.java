@@ -1,43 +1,30 @@
 package io.jangada.server.net;
 
 import io.grpc.Drainable;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC call in a stream of an HTTP/2 connection. Subclasses receive the requests. Used on the event loop of the
- * connection.
+ * A gRPC call in a stream of an HTTP/2 connection.
  *
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
-abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.Listener {
+final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
     /** Larger responses are encoded in the heap, where they are freed as soon as possible. */
     private static final int MAX_POOLED_BYTES = 1 << 20;
 
-    static final Status TRUNCATED = Status.INTERNAL.withDescription("etcdserver: the request has no complete message");
-
     private final Http2Exchange exchange;
-    private final ServerMethodDefinition<Q, A> definition;
-    private final CallRules limits;
-    private final MessageReader<Q> reader;
-    private @Nullable Listener<Q> service;
     /** Sends the next part of a response; null unless the response is read while it is sent. */
     private @Nullable Runnable nextPart;
 
@@ -46,106 +33,44 @@ abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.List
 
     private @Nullable MessageBatch batch;
     private boolean headersSent;
-    private boolean cancelled;
-    private @Nullable ChannelFuture end;
 
-    GrpcCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules limits) {
-        super(definition.getMethodDescriptor(), limits.counts());
+    GrpcCall(Http2Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules rules) {
+        super(exchange, definition, rules);
         this.exchange = exchange;
-        this.definition = definition;
-        this.limits = limits;
-        this.reader = new MessageReader<>(exchange, definition.getMethodDescriptor(), limits);
     }
 
-    static <Q, A> Exchange.Listener begin(
-            Http2Exchange exchange, ServerMethodDefinition<Q, A> method, CallRules limits) {
-        if (method.getMethodDescriptor().getType().clientSendsOneMessage()) {
-            return new SingleRequestCall<>(exchange, method, limits);
+    /** Starts the service of a stream. Other services start with their request. */
+    Exchange.Listener begin() {
+        if (!hasOneRequest()) {
+            exchange.expectStream();
+            pass(this::start);
         }
-        RequestStreamCall<Q, A> call = new RequestStreamCall<>(exchange, method, limits);
-        exchange.expectStream();
-        call.pass(call::start);
-        return call;
-    }
-
-    final Http2Exchange exchange() {
-        return exchange;
-    }
-
-    final CallRules limits() {
-        return limits;
-    }
-
-    /** Returns whether the response has ended, or the client has left. */
-    final boolean isClosed() {
-        return end != null || cancelled;
-    }
-
-    /** Starts the service, which can end the call at once. */
-    final Listener<Q> start() {
-        CallRules.admit(getMethodDescriptor(), charge());
-        Listener<Q> started = definition.getServerCallHandler().startCall(this, new Metadata());
-        service = started;
-        started.onReady();
-        return started;
-    }
-
-    final Listener<Q> service() {
-        return Objects.requireNonNull(service);
-    }
-
-    /** Runs an action with the service. An exception ends the call. */
-    final void pass(Runnable action) {
-        run(() -> {
-            try {
-                action.run();
-            } catch (StatusRuntimeException e) {
-                end(e.getStatus());
-            } catch (Throwable e) {
-                end(limits.errors().statusOf(getMethodDescriptor().getFullMethodName(), e));
-            }
-        });
-    }
-
-    final MessageReader<Q> reader() {
-        return reader;
-    }
-
-    /** Returns the next request as {@link MessageReader#next} does, and counts it. */
-    final @Nullable Q nextRequest(Runnable retry) {
-        long size = reader.nextBytes();
-        Q message = reader.next(retry);
-        if (message != null) {
-            countRequest((int) size - MessageReader.PREFIX_BYTES);
-        }
-        return message;
-    }
-
-    /** Frees the memory of the request. */
-    void release() {
-        reader.close();
+        return this;
     }
 
     @Override
-    public final Charge charge() {
-        return exchange.charge();
-    }
-
-    /** A single request that has been passed on may have taken effect, so its client must not get a rejection. */
-    @Override
-    public final void revoked(ServerError error) {
-        if (service == null || !getMethodDescriptor().getType().clientSendsOneMessage()) {
-            end(error.status());
-        }
+    public void received(ByteBuf part) {
+        receive(part, exchange.isReceived());
     }
 
     @Override
-    public final void sendHeaders(Metadata headers) {
-        // They are sent with the first message. If that cannot be encoded, the call can still end with an error.
+    public void complete() {
+        receive(Unpooled.EMPTY_BUFFER, true);
     }
 
     @Override
-    public final void sendMessage(A message) {
+    void consumed(int bytes) {
+        exchange.consumed(bytes);
+    }
+
+    @Override
+    Status tooLarge(long bytes) {
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "grpc: received message larger than max (" + bytes + " vs. " + rules().maxMessageBytes() + ")");
+    }
+
+    @Override
+    public void sendMessage(A message) {
         try (InputStream content = getMethodDescriptor().streamResponse(message)) {
             int length = content.available();
             counts().sent(length);
@@ -167,7 +92,7 @@ abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.List
     }
 
     @Override
-    public final void sendEncoded(byte[]... parts) {
+    public void sendEncoded(byte[]... parts) {
         beginResponse();
         if (batch == null) {
             batch = new MessageBatch(exchange);
@@ -192,17 +117,17 @@ abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.List
     }
 
     @Override
-    public final boolean canSendParts() {
+    public boolean canSendParts() {
         return true;
     }
 
     @Override
-    public final void whenWritable(Runnable action) {
+    public void whenWritable(Runnable action) {
         nextPart = action;
     }
 
     @Override
-    public final void beginMessage(int length) {
+    public void beginMessage(int length) {
         beginResponse();
         exchange.write(channel()
                 .alloc()
@@ -212,14 +137,9 @@ abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.List
     }
 
     @Override
-    public final void sendPart(byte[] part) {
+    public void sendPart(byte[] part) {
         counts().sent(part.length);
         exchange.write(Unpooled.wrappedBuffer(part));
-    }
-
-    @Override
-    public final boolean isWritable() {
-        return exchange.isWritable();
     }
 
     private ByteBuf encode(InputStream content, int size) throws IOException {
@@ -241,49 +161,22 @@ abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.List
     }
 
     @Override
-    public final void close(Status status, Metadata trailers) {
-        if (end != null) {
-            return;
-        }
-        countEnd(status.getCode());
-        release();
+    void sendStatus(Status status) {
         writeBatch();
-        end = smallMessage != null && status.isOk()
-                ? exchange.writeSmall(GrpcHeaders.RESPONSE, smallMessage, GrpcHeaders.trailers(status))
-                : exchange.write(
-                        headersSent ? GrpcHeaders.trailers(status) : GrpcHeaders.withoutMessages(status), true);
-        if (service != null && !cancelled) {
-            service.onComplete();
+        if (smallMessage != null && status.isOk()) {
+            exchange.writeSmall(GrpcHeaders.RESPONSE, smallMessage, GrpcHeaders.trailers(status));
+        } else {
+            exchange.write(headersSent ? GrpcHeaders.trailers(status) : GrpcHeaders.withoutMessages(status), true);
         }
     }
 
     @Override
-    public final void end(Status status) {
-        close(status, new Metadata());
-    }
-
-    @Override
-    public final boolean isReady() {
-        return !isClosed() && exchange.isWritable();
-    }
-
-    @Override
-    public final boolean isCancelled() {
-        return cancelled;
-    }
-
-    @Override
-    public final MethodDescriptor<Q, A> getMethodDescriptor() {
-        return definition.getMethodDescriptor();
-    }
-
-    @Override
-    public final @Nullable SSLSession tlsSession() {
+    public @Nullable SSLSession tlsSession() {
         return exchange.tlsSession();
     }
 
     @Override
-    public final @Nullable String metadata(AsciiString name) {
+    public @Nullable String metadata(AsciiString name) {
         if (!exchange.headers().contains(name)) {
             return null;
         }
@@ -292,39 +185,21 @@ abstract class GrpcCall<Q, A> extends CountedCall<Q, A> implements Exchange.List
     }
 
     @Override
-    public final Channel channel() {
-        return exchange.channel();
-    }
-
-    @Override
-    public final long timeoutMillis() {
+    public long timeoutMillis() {
         return GrpcHeaders.timeoutMillis(exchange.headers().get(GrpcHeaders.TIMEOUT));
     }
 
     @Override
-    public final boolean requiresLeader() {
+    public boolean requiresLeader() {
         return "true".equals(exchange.header(GrpcHeaders.HAS_LEADER));
     }
 
     @Override
-    public final void writable() {
-        if (service != null && !isClosed()) {
-            pass(nextPart == null ? service::onReady : nextPart);
+    public void writable() {
+        if (nextPart == null) {
+            super.writable();
+        } else if (!isClosed()) {
+            pass(nextPart);
         }
-    }
-
-    @Override
-    public final void canceled() {
-        cancelled = true;
-        countEnd(Status.Code.CANCELLED);
-        release();
-        if (service != null) {
-            run(service::onCancel);
-        }
-    }
-
-    @Override
-    public final void stopped() {
-        end(ServerError.STOPPED.status());
     }
 }

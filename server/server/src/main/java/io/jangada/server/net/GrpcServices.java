@@ -71,7 +71,7 @@ public final class GrpcServices {
         } else if (stopping != null) {
             GrpcHeaders.reject(stream, stopping);
         } else {
-            return GrpcCall.begin(stream, method, limits);
+            return new GrpcCall<>(stream, method, limits).begin();
         }
         return Exchange.Listener.NONE;
     }

@@ -47,7 +47,7 @@ final class Http1Exchange extends Exchange {
     void begin(Routes routes) {
         int targetBytes = request.uri().length();
         charge().add(Use.REQUESTS, targetBytes);
-        keepAlive &= targetBytes + chargeHeaders(request.headers().iteratorCharSequence()) <= ORDINARY_HEADER_BYTES;
+        keepAlive &= targetBytes + chargeHeaders(request.headers().iteratorCharSequence(), 1) <= ORDINARY_HEADER_BYTES;
         listener = routes.begin(this);
     }
 

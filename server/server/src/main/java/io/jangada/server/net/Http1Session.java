@@ -263,11 +263,13 @@ final class Http1Session extends ChannelInboundHandlerAdapter implements HttpSes
         }
     }
 
-    /** Closes connections without a request, and those on which none can follow. */
+    /** Closes connections without a request or an unsent response, and those on which no request can follow. */
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) {
         if (event instanceof IdleStateEvent && (current == null || !received || current.hasEnded())) {
-            channel.close();
+            if (!connection.account().limitUnsentResponses()) {
+                channel.close();
+            }
         } else if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
             closeIfClientIsDone();

@@ -51,7 +51,8 @@ final class Http2Exchange extends Exchange {
     }
 
     void begin(Routes routes) {
-        long unused = chargeHeaders(headers.iterator());
+        // Netty keeps the bytes of a value, and also its string once that was used.
+        long unused = chargeHeaders(headers.iterator(), 2);
         listener = routes.begin(this);
     }
 
@@ -86,10 +87,6 @@ final class Http2Exchange extends Exchange {
             session.uploads().remove(upload, UPLOADS);
             upload = null;
         }
-    }
-
-    CallWindow calls() {
-        return session.calls();
     }
 
     /** Returns whether the whole request has arrived. While the listener receives a part, it is the last one then. */
@@ -168,18 +165,16 @@ final class Http2Exchange extends Exchange {
     /**
      * Sends a whole response with at most {@link #SMALL_BYTES} of content. Headers and trailers must be short
      * constants.
-     *
-     * @return completes when the response is sent, or earlier if the connection has few unsent bytes
      */
-    ChannelFuture writeSmall(Http2Headers first, byte[] content, Http2Headers trailers) {
+    void writeSmall(Http2Headers first, byte[] content, Http2Headers trailers) {
         if (received && !ended && session.canBatch(stream, content.length)) {
             ended = true;
             session.writeInBatch(stream, first, content, trailers);
-            return session.channel().newSucceededFuture();
+        } else {
+            write(first, false);
+            write(Unpooled.wrappedBuffer(content));
+            write(trailers, true);
         }
-        write(first, false);
-        write(Unpooled.wrappedBuffer(content));
-        return write(trailers, true);
     }
 
     @Override

@@ -65,7 +65,6 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
     private final Http2Connection.PropertyKey exchangeKey;
     private final ConnectionParts client;
     private final ResponseBatch batch;
-    private final CallWindow calls;
     private final CallWindow uploads;
     private @Nullable ChannelHandlerContext context;
     private @Nullable SslHandler tls;
@@ -82,7 +81,6 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
             ConnectionParts client) {
         super(decoder, encoder, settings);
         this.client = client;
-        this.calls = new CallWindow(client.turns());
         this.uploads = new CallWindow(client.turns());
         this.batch =
                 new ResponseBatch((Http2HeadersEncoder) encoder.configuration().headersConfiguration());
@@ -294,11 +292,6 @@ final class Http2Session extends Http2ConnectionHandler implements HttpSession {
             stream.close();
             flushSoon();
         }
-    }
-
-    /** Returns the window of the single requests that the server executes. */
-    CallWindow calls() {
-        return calls;
     }
 
     /** Returns the window of the large requests that the client may send. */

@@ -131,18 +131,15 @@ public final class HttpServer implements AutoCloseable {
                 drop(channel);
                 return;
             }
-            InetAddress remote = channel.remoteAddress() instanceof InetSocketAddress tcp
-                    ? tcp.getAddress()
-                    : InetAddress.getLoopbackAddress();
             Turns turns = new Turns(channel.eventLoop());
-            Account account = budget.open(remote, turns::addFirst);
+            Account account = budget.open(clientOf(channel), turns::addFirst);
             if (account == null) {
                 ByteBuf answer = EarlyAnswer.of("503 Service Unavailable", "The server has too many connections");
                 Lingering.close(channel.writeAndFlush(answer), LINGER_MILLIS);
                 return;
             }
-            ConnectionParts client =
-                    new ConnectionParts(routes, sessions, account, turns, new Input(account, turns, channel));
+            ConnectionParts client = new ConnectionParts(
+                    routes, sessions, account, turns, new CallWindow(turns), new Input(account, turns, channel));
             channel.pipeline().addLast(new IdleStateHandler(SILENCE_SECONDS, 0, 0));
             Consumer<ChannelPipeline> tls = address.tls();
             if (tls != null) {
@@ -151,6 +148,13 @@ public final class HttpServer implements AutoCloseable {
             }
             channel.pipeline().addLast(client.input(), new ProtocolDetector(client, address.maxStreams()));
         }
+    }
+
+    /** Returns the address of a client; the loopback address for a Unix socket. */
+    static InetAddress clientOf(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress tcp
+                ? tcp.getAddress()
+                : InetAddress.getLoopbackAddress();
     }
 
     /** Returns the type of listening channels for these event loops. */

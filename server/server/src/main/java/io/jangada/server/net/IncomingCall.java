@@ -65,6 +65,12 @@ public interface IncomingCall {
     /** Returns whether the client wants an error if there is no leader. */
     boolean requiresLeader();
 
+    /** Returns the turns of the connection, for work whose amount does not depend on the size of a request. */
+    Turns turns();
+
+    /** Stops or continues the requests of a stream. The service can receive some before this method returns. */
+    void setSuspended(boolean value);
+
     /** Ends the call, whatever the gRPC library has done with it. */
     void end(Status status);
 

@@ -113,6 +113,7 @@ final class Input extends ChannelDuplexHandler {
         if (context == null) {
             return; // The connection is closed.
         }
+        boolean passed = false;
         while (channel.isOpen() && !suspended && !unread.isEmpty()) {
             if (!turns.hasTime()) {
                 turns.add(this::pass);
@@ -133,13 +134,17 @@ final class Input extends ChannelDuplexHandler {
             heldBytes += (long) size * (http2 ? 1 : HEADER_GROWTH);
             boolean whole = size == unread.element().readableBytes();
             context.fireChannelRead(whole ? unread.remove() : unread.element().readRetainedSlice(size));
+            passed = true;
             codec.setReceiving(heldBytes > ORDINARY_BYTES);
             codec.set(Use.REQUESTS, heldBytes);
         }
         // As requests, these bytes would wait for their own memory.
         codec.set(Use.LASTING, unread.stream().mapToLong(ByteBuf::capacity).sum());
         channel.config().setAutoRead(unread.isEmpty());
-        context.fireChannelReadComplete();
+        if (passed) {
+            // HTTP/2 then flushes. With TLS, even an empty flush holds memory until the client reads.
+            context.fireChannelReadComplete();
+        }
         if (ended && http2) {
             closeNow(channel);
         } else if (ended && !endPassed && unread.isEmpty()) {

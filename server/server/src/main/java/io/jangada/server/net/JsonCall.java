@@ -3,75 +3,161 @@ package io.jangada.server.net;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.jangada.server.measure.CallCounts;
+import io.jangada.server.net.ClientBudget.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A call of a gRPC method whose responses are sent as JSON: one object, or one object per line for a stream. Used on
- * the event loop of the connection.
+ * A call of a gRPC method with JSON. The whole body is converted before the service starts. The response is one object,
+ * or one object per line for a stream.
  *
  * @param <Q> the type of the requests
  * @param <A> the type of the responses
  */
-final class JsonCall<Q, A> extends CountedCall<Q, A> {
+final class JsonCall<Q, A> extends ServiceCall<Q, A> {
+    private static final Logger LOG = LoggerFactory.getLogger(JsonCall.class);
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
     /** As in etcd, a header whose name begins with this text is metadata of the call. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
 
-    private final MethodDescriptor<Q, A> method;
-    private final Exchange exchange;
+    /** The memory for the conversion of a body, as a multiple of its size ({@link JsonRequests}). */
+    private static final long CONVERSION_GROWTH = 8;
+
+    /** A larger single response would block the event loop for too long while it is printed. */
+    private static final int SMALL_RESPONSE_BYTES = 256 << 10;
+
+    /** The budget limits the queue, because each response stays charged. */
+    private static final Executor PRINTERS = printers();
+
     private final boolean streams;
-    private Listener<Q> listener = new Listener<>() {};
+    private final ByteBuf body = Unpooled.buffer(0);
+    /** The reason why the rest of the body is discarded. Many clients read no response before they have sent it. */
+    private @Nullable Status rejection;
+
+    /** The only message of the response, if it is large. It is printed when the service ends the call. */
+    private @Nullable A largeMessage;
+
     private boolean started;
-    private boolean cancelled;
-    private @Nullable ChannelFuture end;
 
-    JsonCall(MethodDescriptor<Q, A> method, Exchange exchange, CallCounts counts) {
-        super(method, counts);
-        this.method = method;
-        this.exchange = exchange;
-        this.streams = !method.getType().serverSendsOneMessage();
+    JsonCall(Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules rules) {
+        super(exchange, definition, rules);
+        this.streams = !getMethodDescriptor().getType().serverSendsOneMessage();
     }
 
-    /** Passes the requests to the service. */
-    void begin(Listener<Q> service, List<Q> requests) {
-        listener = service;
-        listener.onReady();
-        for (Q request : requests) {
-            countRequest(((MessageLite) request).getSerializedSize());
-            listener.onMessage(request);
+    private static Executor printers() {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                2,
+                2,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory("jangada-json", true));
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    @Override
+    public void received(ByteBuf part) {
+        charge().moved(part.readableBytes());
+        if (rejection == null) {
+            run(() -> append(part));
         }
-        listener.onHalfClose();
+    }
+
+    private void append(ByteBuf part) {
+        try {
+            // The JSON form of a message is larger than the message.
+            reader().requireAllowed((long) body.readableBytes() + part.readableBytes(), 2L * rules().maxMessageBytes());
+            int capacity = body.capacity();
+            charge().add(Use.REQUESTS, body.writeBytes(part).capacity() - capacity);
+        } catch (Throwable e) {
+            discardBody();
+            rejection = rules().statusOf(getMethodDescriptor().getFullMethodName(), e);
+        }
+    }
+
+    private void discardBody() {
+        charge().add(Use.REQUESTS, -body.capacity());
+        body.clear().capacity(0);
     }
 
     @Override
-    public void request(int count) {}
+    public void complete() {
+        if (rejection != null) {
+            end(rejection);
+        } else {
+            long bytes = CONVERSION_GROWTH * body.readableBytes();
+            exchange().turns().add(() -> charge().withWork(bytes, () -> pass(this::convert)));
+        }
+    }
+
+    private void convert() {
+        if (isClosed()) {
+            return;
+        }
+        ByteBuf messages = JsonRequests.messages(getMethodDescriptor(), body);
+        discardBody();
+        charge().release(Use.WORK);
+        // Parsing can need a second wait, after the calls that have arrived since the first.
+        charge().resetAge();
+        if (!hasOneRequest()) {
+            start();
+        }
+        receive(messages, true);
+    }
 
     @Override
-    public void sendHeaders(Metadata headers) {}
+    void consumed(int bytes) {
+        // The client has sent everything.
+    }
+
+    /** Only the size of the body is limited. */
+    @Override
+    int maxMessageBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    Status tooLarge(long bytes) {
+        return ServerError.REQUEST_TOO_LARGE.status();
+    }
 
     @Override
     public void sendMessage(A message) {
+        int bytes = ((MessageLite) message).getSerializedSize();
+        counts().sent(bytes);
+        if (streams || bytes <= SMALL_RESPONSE_BYTES) {
+            write(200, print(message));
+        } else {
+            largeMessage = message;
+        }
+    }
+
+    /** Thread-safe. */
+    private ByteBuf print(A message) {
         // This buffer grows without copies, so the text of a large response exists only once.
         ByteBuf json = Unpooled.compositeBuffer(Integer.MAX_VALUE);
         try (Writer text = new OutputStreamWriter(new ByteBufOutputStream(json), StandardCharsets.UTF_8)) {
@@ -81,80 +167,54 @@ final class JsonCall<Q, A> extends CountedCall<Q, A> {
         } catch (IOException e) {
             throw new IllegalStateException("the response has no JSON form", e);
         }
-        counts().sent(((MessageLite) message).getSerializedSize());
-        write(200, json);
+        return json;
     }
 
     @Override
     public void sendEncoded(byte[]... parts) {
-        sendMessage(method.parseResponse(new ByteBufInputStream(Unpooled.wrappedBuffer(parts))));
+        sendMessage(getMethodDescriptor().parseResponse(new ByteBufInputStream(Unpooled.wrappedBuffer(parts))));
     }
 
     private void write(int status, ByteBuf text) {
         if (!started) {
             started = true;
-            exchange.begin(status, Response.JSON, Map.of());
+            exchange().begin(status, Response.JSON, Map.of());
         }
-        exchange.write(text);
+        exchange().write(text);
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
-        if (end != null) {
-            return;
+    void sendStatus(Status status) {
+        A message = largeMessage;
+        largeMessage = null;
+        if (message == null || !status.isOk()) {
+            endResponse(status);
+        } else {
+            charge().keepUntil(CompletableFuture.supplyAsync(() -> print(message), PRINTERS)
+                    .whenCompleteAsync(this::printed, eventLoop()));
         }
-        countEnd(status.getCode());
+    }
+
+    private void printed(@Nullable ByteBuf json, @Nullable Throwable failure) {
+        if (json == null) {
+            LOG.error("cannot print the response of {}", getMethodDescriptor().getFullMethodName(), failure);
+            // The request may have taken effect, so its client must not get a rejection.
+            endResponse(ServerError.TIMED_OUT.status());
+        } else {
+            write(200, json);
+            endResponse(Status.OK);
+        }
+    }
+
+    private void endResponse(Status status) {
         if (!status.isOk()) {
             int http = JsonErrors.httpStatus(status.getCode()).code();
             String text = streams ? JsonErrors.line(status) + "\n" : JsonErrors.body(status);
             write(http, Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)));
         } else if (!started) {
-            exchange.begin(200, Response.JSON, Map.of());
+            exchange().begin(200, Response.JSON, Map.of());
         }
-        end = exchange.end();
-        if (!cancelled) {
-            listener.onComplete();
-        }
-    }
-
-    @Override
-    public void end(Status status) {
-        close(status, new Metadata());
-    }
-
-    /** Returns whether the response has ended, or the client has left. */
-    boolean isClosed() {
-        return end != null || cancelled;
-    }
-
-    @Override
-    public Charge charge() {
-        return exchange.charge();
-    }
-
-    void writable() {
-        run(listener::onReady);
-    }
-
-    void canceled() {
-        cancelled = true;
-        countEnd(Status.Code.CANCELLED);
-        run(listener::onCancel);
-    }
-
-    @Override
-    public boolean isWritable() {
-        return exchange.isWritable();
-    }
-
-    @Override
-    public boolean isReady() {
-        return !isClosed() && exchange.isWritable();
-    }
-
-    @Override
-    public boolean isCancelled() {
-        return cancelled;
+        exchange().end();
     }
 
     /** As in etcd, the certificate of a client with JSON does not identify a user. */
@@ -165,23 +225,15 @@ final class JsonCall<Q, A> extends CountedCall<Q, A> {
 
     @Override
     public @Nullable String metadata(AsciiString name) {
-        String value = exchange.header(METADATA_PREFIX + name);
-        return value == null && name.equals(HttpHeaderNames.AUTHORIZATION) ? exchange.header(name) : value;
-    }
-
-    @Override
-    public MethodDescriptor<Q, A> getMethodDescriptor() {
-        return method;
-    }
-
-    @Override
-    public Channel channel() {
-        return exchange.channel();
+        String value = exchange().header(METADATA_PREFIX + name);
+        return value == null && name.equals(HttpHeaderNames.AUTHORIZATION)
+                ? exchange().header(name)
+                : value;
     }
 
     @Override
     public long timeoutMillis() {
-        return GrpcHeaders.timeoutMillis(exchange.header(GrpcHeaders.TIMEOUT));
+        return GrpcHeaders.timeoutMillis(exchange().header(GrpcHeaders.TIMEOUT));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.jangada.server.net;
 
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.server.config.WebOrigins;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +30,7 @@ public final class JsonGateway {
     /** Starts a call. Returns null for OPTIONS, and if there is no method at the path of the request. */
     public Exchange.@Nullable Listener begin(Exchange exchange) {
         ServerMethodDefinition<?, ?> method = methodAt(exchange.path());
-        if (method == null) {
-            return null;
-        }
-        if (exchange.method().equals("OPTIONS")) {
+        if (method == null || exchange.method().equals("OPTIONS")) {
             return null;
         }
         if (!exchange.method().equals("POST")) {
@@ -46,19 +42,17 @@ public final class JsonGateway {
             exchange.respond(Response.json(403, JsonErrors.body(FROM_WEB_PAGE)));
             return Exchange.Listener.NONE;
         }
-        return new JsonRequest<>(exchange, method, services.limits());
+        return new JsonCall<>(exchange, method, services.limits());
     }
 
     /** Starts a call of the method with this full name. The caller has checked the origin of the request. */
     public Exchange.Listener call(Exchange exchange, String method) {
-        return new JsonRequest<>(exchange, Objects.requireNonNull(services.methodAt("/" + method)), services.limits());
+        return new JsonCall<>(exchange, Objects.requireNonNull(services.methodAt("/" + method)), services.limits());
     }
 
     /** Returns the response to a failure, in the form that all calls have. */
     public Response failure(String call, Throwable cause) {
-        Status status = cause instanceof StatusRuntimeException known
-                ? known.getStatus()
-                : services.limits().errors().statusOf(call, cause);
+        Status status = services.limits().statusOf(call, cause);
         return Response.json(JsonErrors.httpStatus(status.getCode()).code(), JsonErrors.body(status));
     }
 

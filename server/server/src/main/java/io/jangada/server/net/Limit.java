@@ -8,7 +8,10 @@ import java.util.Locale;
  */
 public enum Limit {
     CONNECTIONS("too many connections are open; close some, or raise the heap and the file limit"),
-    CONTROL_FRAMES(100_000, "the connection sends too many resets, pings, settings or empty frames of HTTP/2"),
+    CONTROL_FRAMES(
+            100_000,
+            "the connection sends too many resets, pings, settings or empty frames of HTTP/2, or too many key updates"
+                    + " or handshakes of TLS"),
     HEADER_BYTES(64 << 10, "the headers are too large"),
     REQUEST_TIME(60, "the client took too long to send its request"),
     REQUEST_BYTES("the request is larger than --max-request-bytes"),

@@ -1,6 +1,5 @@
 package io.jangada.server.net;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.server.net.ClientBudget.Use;
 import io.netty.buffer.ByteBuf;
@@ -15,14 +14,15 @@ import org.jspecify.annotations.Nullable;
  * Collects, charges and parses the requests of a call. Each has a prefix: a flag for compression, and its length.
  * Methods throw an exception if a request is invalid or exceeds a limit.
  */
-final class MessageReader<Q> {
+abstract class MessageReader<Q> {
     static final int PREFIX_BYTES = 5;
+    static final Status TRUNCATED = Status.INTERNAL.withDescription("etcdserver: the request has no complete message");
 
-    private final Exchange exchange;
+    /** A larger request is unpacked and parsed only for a client with valid credentials. */
+    private static final int ANONYMOUS_BYTES = 64 << 10;
+
+    final ServiceCall<Q, ?> call;
     private final Charge charge;
-    private final MethodDescriptor<Q, ?> method;
-    private final CallRules limits;
-
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     /** The capacity of {@code bytes} if this object owns them, otherwise 0. */
     private int keptBytes;
@@ -32,19 +32,35 @@ final class MessageReader<Q> {
     private boolean waiting;
     private boolean identified;
 
-    MessageReader(Exchange exchange, MethodDescriptor<Q, ?> method, CallRules limits) {
-        this.exchange = exchange;
-        this.charge = exchange.charge();
-        this.method = method;
-        this.limits = limits;
+    MessageReader(ServiceCall<Q, ?> call) {
+        this.call = call;
+        this.charge = call.charge();
     }
 
-    /** Adds a part without a copy, if possible. Call {@link #keep} before the part is released. */
-    void add(ByteBuf part) {
+    /** Continues after bytes have arrived, or the last ones. */
+    abstract void advance();
+
+    /** Lets a stream pass on more requests. */
+    void request(int count) {}
+
+    /** Stops or continues to pass on the requests of a stream. */
+    void setSuspended(boolean value) {}
+
+    /** Continues a stream whose client can receive again. */
+    void resume() {}
+
+    /** Handles a part that is released after this call. Most requests are parsed now, without a copy. */
+    void read(ByteBuf part) {
         if (keptBytes == 0) {
             bytes = part;
-            return;
+        } else {
+            append(part);
         }
+        advance();
+        keep();
+    }
+
+    private void append(ByteBuf part) {
         charge.moved(part.readableBytes());
         int needed = bytes.readableBytes() + part.readableBytes();
         if (bytes.writableBytes() < part.readableBytes()) {
@@ -65,7 +81,7 @@ final class MessageReader<Q> {
         ByteBuf previous = bytes;
         bytes = capacity == 0
                 ? Unpooled.EMPTY_BUFFER
-                : exchange.channel().alloc().buffer(capacity).writeBytes(previous);
+                : call.channel().alloc().buffer(capacity).writeBytes(previous);
         if (keptBytes > 0) {
             previous.release();
         }
@@ -85,20 +101,18 @@ final class MessageReader<Q> {
     /** Checks the length in the next prefix, and returns whether the whole message has arrived. */
     boolean hasNext() {
         long size = nextBytes();
-        requireAllowed(size - PREFIX_BYTES);
+        requireAllowed(size - PREFIX_BYTES, call.maxMessageBytes());
         return size > 0 && bytes.readableBytes() >= size;
     }
 
-    private void requireAllowed(long messageBytes) {
-        if (messageBytes > limits.maxMessageBytes()) {
+    /** Checks the size of a request, and the credentials if it is large. */
+    void requireAllowed(long size, long maxBytes) {
+        if (size > maxBytes) {
             charge.refused(Limit.REQUEST_BYTES);
-            throw Status.RESOURCE_EXHAUSTED
-                    .withDescription("grpc: received message larger than max (" + messageBytes + " vs. "
-                            + limits.maxMessageBytes() + ")")
-                    .asRuntimeException();
+            throw call.tooLarge(size).asRuntimeException();
         }
-        if (messageBytes > CallRules.ANONYMOUS_BYTES && !identified) {
-            limits.credentials().accept(method.getFullMethodName());
+        if (size > ANONYMOUS_BYTES && !identified) {
+            call.rules().credentials().accept(call.getMethodDescriptor().getFullMethodName());
             identified = true;
         }
     }
@@ -113,15 +127,15 @@ final class MessageReader<Q> {
         if (waiting) {
             return null;
         }
-        if (workBytes == 0 && !exchange.turns().hasTime()) {
-            exchange.turns().add(waitFor(retry));
+        if (workBytes == 0 && !call.turns().hasTime()) {
+            call.turns().add(waitFor(retry));
             return null;
         }
         int size = (int) nextBytes();
         ByteBuf content = bytes.slice(bytes.readerIndex() + PREFIX_BYTES, size - PREFIX_BYTES);
         ByteBuf message = bytes.getByte(bytes.readerIndex()) == 0 ? content : decompressed(content);
         if (workBytes == 0) {
-            workBytes = MessageCost.of(method, message, charge);
+            workBytes = MessageCost.of(call.getMethodDescriptor(), message, charge);
             // An empty message causes work too, so it also waits while the budget is full.
             if (!charge.tryAdd(Use.WORK, workBytes)) {
                 charge.await(workBytes, waitFor(retry));
@@ -129,7 +143,8 @@ final class MessageReader<Q> {
             }
         }
         bytes.skipBytes(size);
-        return MessageCost.parse(method, message);
+        call.countRequest(size - PREFIX_BYTES);
+        return MessageCost.parse(call.getMethodDescriptor(), message);
     }
 
     private Runnable waitFor(Runnable retry) {
@@ -145,18 +160,19 @@ final class MessageReader<Q> {
         return waiting;
     }
 
-    /** Releases the memory of the message that was just parsed. */
-    void handled() {
+    /** Releases the memory of the message that was just parsed, or was about to be. */
+    void releaseWork() {
         charge.add(Use.WORK, -workBytes);
         workBytes = 0;
     }
 
     private ByteBuf decompressed(ByteBuf content) {
+        int maxBytes = call.rules().maxMessageBytes();
         try (InputStream unzipped = new GZIPInputStream(new ByteBufInputStream(content))) {
-            byte[] start = unzipped.readNBytes(CallRules.ANONYMOUS_BYTES + 1);
-            requireAllowed(start.length);
-            byte[] rest = unzipped.readNBytes(limits.maxMessageBytes() + 1 - start.length);
-            requireAllowed((long) start.length + rest.length);
+            byte[] start = unzipped.readNBytes(ANONYMOUS_BYTES + 1);
+            requireAllowed(start.length, maxBytes);
+            byte[] rest = unzipped.readNBytes(maxBytes + 1 - start.length);
+            requireAllowed((long) start.length + rest.length, maxBytes);
             return Unpooled.wrappedBuffer(start, rest);
         } catch (IOException e) {
             throw Status.UNIMPLEMENTED

@@ -28,7 +28,8 @@ public enum ServerError {
     INDEX_FULL(
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: mvcc: database space exceeded: the index of keys fills its memory, a third of the smallest"
-                    + " heap of all members. Delete keys and compact, or raise the heap (-Xmx in JANGADA_JAVA_OPTS)"),
+                    + " heap of all members. Delete keys and compact, remove leases, users or roles, or raise the"
+                    + " heap (-Xmx in JANGADA_JAVA_OPTS)"),
     CANNOT_DEFRAGMENT(
             Status.Code.RESOURCE_EXHAUSTED,
             "etcdserver: the disk of this member has too little free space to rewrite the store; free some, or compact,"

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * Runs the tasks of one connection in short turns, between which its event loop serves other connections. A few bytes
  * can cause much work: they can complete a compressed request, or wake thousands of streams. Used on the event loop.
  */
-final class Turns {
+public final class Turns {
     private static final long TURN_NANOS = 2_000_000;
 
     private final EventLoop eventLoop;
@@ -23,7 +23,7 @@ final class Turns {
     }
 
     /** Returns whether the last turn has time left. If not, pass further work to {@link #add}. */
-    boolean hasTime() {
+    public boolean hasTime() {
         return System.nanoTime() - endNanos < 0;
     }
 
@@ -42,7 +42,7 @@ final class Turns {
     }
 
     /** Like {@link #add}, but starts a turn at once if no task waits. */
-    void start(Runnable task) {
+    public void start(Runnable task) {
         tasks.add(task);
         if (!active) {
             run();

@@ -65,10 +65,9 @@ public final class PlainEndpoints {
         if (METHODS.contains(exchange.method())) {
             // A connection gets one short response also while memory is short, but not many unread ones.
             long bytes = exchange.path().equals(METRICS) ? METRICS_BYTES : RESPONSE_BYTES;
-            exchange.charge().withWork(bytes, () -> exchange.respond(endpoint.apply(exchange)));
-        } else {
-            exchange.respond(Response.methodNotAllowed("GET"));
+            return exchange.respond(bytes, () -> endpoint.apply(exchange));
         }
+        exchange.respond(Response.methodNotAllowed("GET"));
         return Exchange.Listener.NONE;
     }
 }

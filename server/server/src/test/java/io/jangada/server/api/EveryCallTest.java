@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +154,33 @@ class EveryCallTest {
         assertThat(kv.txn(deep).getSucceeded()).isFalse();
         assertThat(messageOf("KV/Txn", nested(129).toByteArray())).isEqualTo(TOO_MANY_OPERATIONS);
         assertThat(messageOf("KV/Txn", nestedBytes(3_000))).isEqualTo(TOO_MANY_OPERATIONS);
+    }
+
+    @Test
+    void onlyATransactionThatWritesIsLimitedInItsComparesOfValues() {
+        Compare one = Compare.newBuilder()
+                .setKey(PUT.getKey())
+                .setTarget(Compare.CompareTarget.VALUE)
+                .build();
+        Compare range =
+                one.toBuilder().setRangeEnd(ByteString.copyFromUtf8("z")).build();
+        RequestOp write = RequestOp.newBuilder().setRequestPut(PUT).build();
+        RequestOp read = RequestOp.newBuilder().setRequestRange(SERIALIZABLE).build();
+
+        assertThat(kv.txn(comparing(one, 50, 20, write)).hasHeader()).isTrue();
+        assertThat(kv.txn(comparing(range, 20, 1, write)).hasHeader()).isTrue();
+        assertThat(kv.txn(comparing(range, 50, 20, read)).hasHeader()).isTrue();
+        assertThatThrownBy(() -> kv.txn(comparing(one, 50, 21, write))).hasMessageContaining(TOO_MANY_OPERATIONS);
+        assertThatThrownBy(() -> kv.txn(comparing(range, 21, 1, write))).hasMessageContaining(TOO_MANY_OPERATIONS);
+    }
+
+    private static TxnRequest comparing(Compare compare, int compares, int transactions, RequestOp last) {
+        var inner = TxnRequest.newBuilder().addAllCompare(Collections.nCopies(compares, compare));
+        RequestOp nested = RequestOp.newBuilder().setRequestTxn(inner).build();
+        return TxnRequest.newBuilder()
+                .addAllSuccess(Collections.nCopies(transactions, nested))
+                .addSuccess(last)
+                .build();
     }
 
     private static TxnRequest nested(int depth) {

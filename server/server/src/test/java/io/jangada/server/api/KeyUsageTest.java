@@ -62,7 +62,6 @@ class KeyUsageTest {
         UsageQuery query = new UsageQuery(Bytes.EMPTY, (byte) '/', 1, 1, UsageQuery.Order.WRITES);
         long deadlineNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         return usage.measure(new Caller(false, null, null, null), query, deadlineNanos)
-                .join()
                 .usage()
                 .total()
                 .writes();

@@ -8,6 +8,9 @@ import com.google.protobuf.ByteString;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.etcd.admin.AdminGrpc;
+import io.jangada.etcd.admin.UsageRequest;
+import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.etcd.election.LeaderRequest;
 import io.jangada.etcd.rpc.AuthGrpc;
 import io.jangada.etcd.rpc.AuthRoleAddRequest;
@@ -22,6 +25,7 @@ import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
+import io.jangada.kv.model.Bytes;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
@@ -37,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -120,6 +125,50 @@ class ManyResponsesTest {
             await("a waiting list", budget::hasWaiting);
         }
         awaitMessage(socket);
+    }
+
+    /** A scan before the wait would lack the last key, or run twice. The size of its result is not known yet. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void aUsageWaitsForMemoryBeforeItsScan(int keys) throws Exception {
+        for (int i = 0; i < keys; i++) {
+            putKey(i + "k".repeat(200));
+        }
+        Future<UsageResponse> usage;
+        Charge others = fillBudget();
+        try (others) {
+            usage = port.client()
+                    .build(AdminGrpc.AdminFutureStub.class)
+                    .usage(UsageRequest.newBuilder().setLimit(1_000).build());
+            await("a waiting usage", () -> budget.hasWaiting() || usage.isDone());
+            putKey("last");
+        }
+        assertThat(usage.get().getGroupCount()).isEqualTo(keys + 1);
+    }
+
+    private void putKey(String key) {
+        port.node()
+                .propose(KvCommands.encode(
+                        new io.jangada.kv.model.PutRequest(Bytes.of(key), Bytes.EMPTY, 0, false, false, false)))
+                .join();
+    }
+
+    /** The check refers to its request until the node answers or the deadline passes. */
+    @Test
+    void aCanceledHealthCheckStaysCharged() throws IOException {
+        port.node().hangNext();
+        Socket socket = connect();
+        Http2Frames frames = new Http2Frames().begin().get(1, "/health").cancel(1);
+        long startNanos = System.nanoTime();
+        socket.getOutputStream()
+                .write(frames.headers(3, "Watch/Watch")
+                        .request(3, WATCH.toByteArray())
+                        .toByteArray());
+        awaitMessage(socket);
+        boolean charged = budget.usedBytes(Use.WORK) > 10 << 10;
+        Duration passed = Duration.ofNanos(System.nanoTime() - startNanos);
+        assertThat(charged || passed.compareTo(port.backend().limits().requestTimeout()) > 0)
+                .isTrue();
     }
 
     @Test
@@ -286,7 +335,7 @@ class ManyResponsesTest {
         });
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
+    static void await(String what, BooleanSupplier condition) throws InterruptedException {
         long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime() - deadline).as("waiting for " + what).isNegative();

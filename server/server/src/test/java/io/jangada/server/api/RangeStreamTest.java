@@ -1,6 +1,7 @@
 package io.jangada.server.api;
 
 import static io.jangada.server.api.TestUsers.bytes;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,12 +16,16 @@ import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RangeStreamResponse;
 import io.jangada.kv.model.Permission;
+import io.jangada.server.net.Charge;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +92,27 @@ class RangeStreamTest {
         assertThat(rest.getCount()).isEqualTo(KEYS);
         assertThat(rest.getHeader().getRevision()).isEqualTo(KEYS + 1);
         MemoryLimitsTest.awaitFree(port.memory());
+    }
+
+    @Test
+    void aRangeThatHasWaitedForMemoryReleasesTheExcess() throws InterruptedException {
+        fill();
+        ThreadPoolExecutor large = port.backend().readPool().large();
+        Semaphore blocked = new Semaphore(0);
+        for (int i = 0; i < large.getMaximumPoolSize(); i++) {
+            large.execute(blocked::acquireUninterruptibly);
+        }
+        Iterator<RangeStreamResponse> parts = kv.rangeStream(ALL);
+        ManyResponsesTest.await("a large read", () -> !large.getQueue().isEmpty());
+        try (Charge others = requireNonNull(port.memory().open(InetAddress.getLoopbackAddress(), Runnable::run))
+                .charge(limit -> {})) {
+            others.add(Use.WORK, 32 * MIB);
+            blocked.release(large.getMaximumPoolSize());
+            ManyResponsesTest.await("a waiting range", port.memory()::hasWaiting);
+        }
+        parts.next();
+        // The range needs 1 MiB and twice its largest pair. The rest is for the parts that are not sent yet.
+        assertThat(port.memory().usedBytes(Use.WORK)).isBetween((long) MIB, MIB + 2L * KEYS * 4_200 + MIB / 2);
     }
 
     @Test

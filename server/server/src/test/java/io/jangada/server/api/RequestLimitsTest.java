@@ -162,6 +162,13 @@ class RequestLimitsTest {
         assertThat(call("Maintenance/Status", compressed(new byte[0]))).isEqualTo("0 ");
     }
 
+    /** All requests together would need twice the budget. */
+    @Test
+    void theRequestsOfAJsonStreamAreHandledOneAtATime() {
+        byte[] body = "{}".repeat(30_000).getBytes(StandardCharsets.US_ASCII);
+        assertThat(post("/v3/watch", "application/json", body).status().code()).isEqualTo(200);
+    }
+
     @Test
     void aTruncatedLastMessageEndsAStream() {
         assertThat(call("Watch/Watch", new byte[] {0, 0, 0, 0, 9, 1})).endsWith("the request has no complete message");

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.client.ClientRequestContext;
-import com.linecorp.armeria.client.ClientRequestContextCaptor;
-import com.linecorp.armeria.client.Clients;
+import com.linecorp.armeria.client.ClientFactory;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.DiskStatus;
@@ -96,31 +94,47 @@ class ServicesTest {
      * can start.
      */
     @Test
-    void canceledBackupsAllowNewOnes() {
+    void canceledBackupsAllowNewOnes() throws InterruptedException {
         for (int i = 0; i < 200; i++) {
             SampleBackup.put(port.store(), 10 + i, "key-" + i, "v".repeat(100_000));
         }
-        BackupCall first = startBackup();
-        BackupCall second = startBackup();
-        assertThat(first.messages().next().getBlob().byteAt(0)).isEqualTo((byte) 'J');
-        assertThat(second.messages().next().getBlob().byteAt(0)).isEqualTo((byte) 'J');
-        BackupCall third = startBackup();
-        assertThatThrownBy(() -> third.messages().next())
-                .isInstanceOf(StatusRuntimeException.class)
-                .hasMessageContaining("this member already sends 2 backups");
-        first.context().cancel();
-        second.context().cancel();
-        port.close();
+        try (BackupCall first = startBackup();
+                BackupCall second = startBackup()) {
+            assertThat(first.firstByte()).isEqualTo((byte) 'J');
+            assertThat(second.firstByte()).isEqualTo((byte) 'J');
+            assertThat(backupIsAccepted()).isFalse();
+        }
+        ManyResponsesTest.await("a new backup", this::backupIsAccepted);
     }
 
-    private record BackupCall(ClientRequestContext context, Iterator<SnapshotResponse> messages) {}
+    private boolean backupIsAccepted() {
+        try (BackupCall call = startBackup()) {
+            return call.firstByte() == 'J';
+        } catch (StatusRuntimeException e) {
+            assertThat(e).hasMessageContaining("this member already sends 2 backups");
+            return false;
+        }
+    }
 
+    /** Each call has its own connection, because the client stops all calls of a connection if one is not read. */
     private BackupCall startBackup() {
-        try (ClientRequestContextCaptor captor = Clients.newContextCaptor()) {
-            Iterator<SnapshotResponse> messages = port.client()
-                    .build(MaintenanceGrpc.MaintenanceBlockingStub.class)
-                    .snapshot(SnapshotRequest.getDefaultInstance());
-            return new BackupCall(captor.get(), messages);
+        ClientFactory connection = ClientFactory.builder().workerGroup(1).build();
+        return new BackupCall(
+                connection,
+                port.client()
+                        .factory(connection)
+                        .build(MaintenanceGrpc.MaintenanceBlockingStub.class)
+                        .snapshot(SnapshotRequest.getDefaultInstance()));
+    }
+
+    private record BackupCall(ClientFactory connection, Iterator<SnapshotResponse> messages) implements AutoCloseable {
+        byte firstByte() {
+            return messages.next().getBlob().byteAt(0);
+        }
+
+        @Override
+        public void close() {
+            connection.close();
         }
     }
 

@@ -39,8 +39,8 @@ public final class TestPort implements AutoCloseable {
     static final NodeId SELF = NodeId.of(0x11);
     static final NodeId OTHER = NodeId.of(0x22);
 
-    private final KeyValueStore store = KeyValueStore.inMemory();
-    private final FakeNode<KvResponse> node = new FakeNode<>(SELF, store);
+    private final KeyValueStore store;
+    private final FakeNode<KvResponse> node;
     private final ReadPool readPool = new ReadPool(2, 100);
     private final ClientBudget memory;
     private final AccessControl access;
@@ -48,20 +48,35 @@ public final class TestPort implements AutoCloseable {
     private final ClientPort port;
 
     public TestPort() {
-        this(ClientBudget.ofThisMachine(), WebOrigins.NONE);
+        this(ClientBudget.ofThisMachine(), WebOrigins.NONE, BackupSettings.DEFAULT);
     }
 
     /** Creates a port that accepts requests of these web pages. */
     public TestPort(WebOrigins webOrigins) {
-        this(ClientBudget.ofThisMachine(), webOrigins);
+        this(ClientBudget.ofThisMachine(), webOrigins, BackupSettings.DEFAULT);
     }
 
     /** Creates a port with this budget. */
     TestPort(ClientBudget memory) {
-        this(memory, WebOrigins.NONE);
+        this(memory, WebOrigins.NONE, BackupSettings.DEFAULT);
     }
 
-    private TestPort(ClientBudget memory, WebOrigins webOrigins) {
+    TestPort(BackupSettings backups) {
+        this(ClientBudget.ofThisMachine(), WebOrigins.NONE, backups);
+    }
+
+    /** Creates a port that uses and closes this store. */
+    TestPort(KeyValueStore store) {
+        this(ClientBudget.ofThisMachine(), WebOrigins.NONE, BackupSettings.DEFAULT, store);
+    }
+
+    private TestPort(ClientBudget memory, WebOrigins webOrigins, BackupSettings backups) {
+        this(memory, webOrigins, backups, KeyValueStore.inMemory());
+    }
+
+    private TestPort(ClientBudget memory, WebOrigins webOrigins, BackupSettings backups, KeyValueStore store) {
+        this.store = store;
+        this.node = new FakeNode<>(SELF, store);
         this.memory = memory;
         this.access = new AccessControl(store, Tokens.of(TokenSettings.simple(Duration.ofMinutes(5)), memory), false);
         store.responses().enable();
@@ -77,7 +92,7 @@ public final class TestPort implements AutoCloseable {
                 webOrigins,
                 0,
                 128,
-                BackupSettings.DEFAULT);
+                backups);
         LeaderWatch watch = new LeaderWatch(node);
         ClusterRequests<KvResponse> requests = new ClusterRequests<>(node, watch, limits.maxPendingRequests());
         backend = new Backend(

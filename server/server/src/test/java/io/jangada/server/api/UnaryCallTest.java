@@ -13,6 +13,7 @@ import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.server.config.BackupSettings;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.config.WebOrigins;
+import io.jangada.server.measure.CallCounts;
 import io.jangada.server.net.CallRules;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
@@ -171,7 +172,8 @@ class UnaryCallTest {
                                 (request, observer) -> service.accept(UnaryCall.begin("put", observer, limits))))
                 .build();
         GrpcServices services = new GrpcServices(
-                name -> puts, new CallRules(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf));
+                name -> puts,
+                new CallRules(1 << 20, anyMethod -> {}, () -> false, GrpcErrors::statusOf, new CallCounts(() -> "")));
         server = HttpServer.start(
                 eventLoops,
                 List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),

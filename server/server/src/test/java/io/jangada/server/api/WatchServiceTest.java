@@ -91,8 +91,13 @@ class WatchServiceTest {
         assertThat(received.next().getCreated()).isTrue();
         put("a", "2");
         put("a", "3");
+        // From the revision before its start, the watch reports its progress.
+        WatchResponse next = received.next();
+        assertThat(next.getWatchId()).isZero();
+        assertThat(next.getHeader().getRevision()).isEqualTo(3);
+        assertThat(next.getEventsList()).isEmpty();
         put("a", "4");
-        assertThat(texts(received.next())).containsExactly("PUT a=4 @4");
+        assertThat(events(1).stream().map(WatchServiceTest::text)).containsExactly("PUT a=4 @4");
     }
 
     @Test

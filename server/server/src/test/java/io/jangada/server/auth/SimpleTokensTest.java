@@ -7,12 +7,15 @@ import io.jangada.kv.KvCommands;
 import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.AuthorizedRequest;
+import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientBudget.Use;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,22 @@ class SimpleTokensTest {
         assertThat(ofOtherMember.check(token, state())).isNotNull();
         clock.advance(1);
         assertThat(ofOtherMember.check(token, state())).isNull();
+    }
+
+    @Test
+    void aFullTableOfExtendedTokensHardlyGrowsAndLosesItsExpiredTokens() {
+        List<Bytes> ids =
+                IntStream.range(0, 100_000).mapToObj(i -> Bytes.of("" + i)).toList();
+        apply(new AuthRequest.ExtendTokens(ids, clock.instant().getEpochSecond() + 100, 0));
+        List<String> used =
+                Stream.generate(() -> tokens.issue(CLAIMS, state())).limit(10).toList();
+
+        for (int expected : List.of(100_001, 1, 10)) {
+            clock.advance(expected == 10 ? 0 : 60);
+            assertThat(used).allMatch(token -> tokens.check(token, state()) != null);
+            apply(tokens.extension().orElseThrow());
+            assertThat(state().tokens().size()).isEqualTo(expected);
+        }
     }
 
     @Test

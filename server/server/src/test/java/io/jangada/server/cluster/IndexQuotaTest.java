@@ -9,12 +9,17 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.Alarm;
+import io.jangada.kv.model.AlarmChangeRequest;
+import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.CompactRequest;
 import io.jangada.kv.model.DeleteRangeRequest;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
+import io.jangada.kv.model.LeaseRevokeRequest;
+import io.jangada.kv.model.Permission;
 import io.jangada.kv.model.PutRequest;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.server.TestMember;
@@ -23,9 +28,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests which commands a member proposes while another member has little memory for its index. */
 class IndexQuotaTest {
@@ -86,6 +95,36 @@ class IndexQuotaTest {
         assertThat(propose(put(-1, 1), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
     }
 
+    /** Each request that adds to the heap, with the request that removes the addition. */
+    static Stream<Arguments> additions() {
+        Bytes key = Bytes.of("k");
+        Alarm alarm = new Alarm(77, Alarm.Type.CORRUPT, "");
+        return Stream.of(
+                Arguments.of(new AuthRequest.AddUser("new", ""), new AuthRequest.DeleteUser("new")),
+                Arguments.of(new AuthRequest.AddRole("new"), new AuthRequest.DeleteRole("new")),
+                Arguments.of(new AuthRequest.GrantRole("u", "r"), new AuthRequest.RevokeRole("u", "r")),
+                Arguments.of(
+                        new AuthRequest.GrantPermission("r", new Permission(Permission.Type.READ, key, Bytes.EMPTY)),
+                        new AuthRequest.RevokePermission("r", key, Bytes.EMPTY)),
+                Arguments.of(new LeaseGrantRequest(1, 60), new LeaseRevokeRequest(1, LeaseRevokeRequest.ANY)),
+                Arguments.of(new AlarmChangeRequest(true, alarm), new AlarmChangeRequest(false, alarm)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("additions")
+    void otherStateInTheHeapCountsLikeKeys(KvRequest addition, KvRequest removal) {
+        propose(new AuthRequest.AddUser("u", ""), PATIENT).join();
+        propose(new AuthRequest.AddRole("r"), PATIENT).join();
+        long before = member.store().indexBytes();
+        announce("max-index-bytes=" + (before + 1));
+
+        assertThat(propose(addition, PATIENT).join()).isNotInstanceOf(KvResponse.Refused.class);
+        assertThatThrownBy(propose(addition, PATIENT)::join).hasRootCauseMessage(ServerError.INDEX_FULL.text());
+
+        assertThat(propose(removal, PATIENT).join()).isNotInstanceOf(KvResponse.Refused.class);
+        assertThat(member.store().indexBytes()).isEqualTo(before);
+    }
+
     @Test
     void putsWaitWhileThoseInProgressCanAddMuch() {
         member.node().hangNext();
@@ -95,6 +134,18 @@ class IndexQuotaTest {
         assertThat(member.node().calls()).isOne();
         assertThat(propose(new DeleteRangeRequest(Bytes.of("a"), Bytes.EMPTY, false), PATIENT))
                 .isCompleted();
+    }
+
+    @Test
+    void putsThatKeepTheirValuesCountAsLarge() {
+        List<KvRequest> rewrites = Stream.of("a", "b", "c")
+                .<KvRequest>map(key -> new PutRequest(Bytes.of(key), Bytes.EMPTY, 0, false, true, false))
+                .toList();
+        member.node().hangNext();
+        assertThat(propose(txn(rewrites), PATIENT)).isNotDone();
+
+        assertThatThrownBy(propose(txn(rewrites), HASTY)::join)
+                .hasRootCauseMessage(ServerError.TOO_MANY_REQUESTS.text());
     }
 
     @Test

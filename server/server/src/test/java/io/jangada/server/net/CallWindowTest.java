@@ -10,6 +10,8 @@ import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.server.config.WebOrigins;
+import io.jangada.server.measure.CallCounts;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -42,8 +44,13 @@ class CallWindowTest {
     private final HttpServer server = HttpServer.start(
             eventLoops,
             List.of(new HttpAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)),
-            exchange -> Objects.requireNonNull(services.begin(exchange)),
+            this::route,
             new ClientBudget(256 << 20));
+
+    private Exchange.Listener route(Exchange exchange) {
+        return Objects.requireNonNullElseGet(
+                services.begin(exchange), () -> new JsonGateway(services, WebOrigins.NONE).begin(exchange));
+    }
 
     private GrpcServices services() {
         KVGrpc.KVImplBase kv = new KVGrpc.KVImplBase() {
@@ -61,7 +68,8 @@ class CallWindowTest {
         };
         return new GrpcServices(
                 Map.of(KVGrpc.SERVICE_NAME, kv.bindService(), WatchGrpc.SERVICE_NAME, watch.bindService())::get,
-                new CallRules(1_000, method -> {}, () -> busy, (call, failure) -> Status.INTERNAL));
+                new CallRules(
+                        1_000, method -> {}, () -> busy, (call, failure) -> Status.INTERNAL, new CallCounts(() -> "")));
     }
 
     private static final class Ignoring implements StreamObserver<WatchRequest> {
@@ -115,6 +123,22 @@ class CallWindowTest {
                 assertThat(other.isConnected() && greedy.isConnected()).isTrue();
                 answer(CALLS + 1);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1000", "true, 8"})
+    void callsWithJsonWaitToo(boolean serverIsBusy, int window) throws Exception {
+        busy = serverIsBusy;
+        Http2Frames frames = new Http2Frames().begin();
+        for (int i = 0; i < CALLS; i++) {
+            frames.post(2 * i + 1, "/v3/kv/put");
+        }
+        try (Socket greedy = connect(frames.post(2 * CALLS + 1, "/v3/watch"))) {
+            assertThat(watches.poll(60, TimeUnit.SECONDS)).isNotNull();
+            assertThat(puts.size()).isLessThanOrEqualTo(window);
+            assertThat(greedy.isConnected()).isTrue();
+            answer(CALLS);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -223,16 +224,17 @@ class ClientBudgetTest {
     }
 
     @Test
-    void detachedWorkOutlivesItsCallAndItsConnection() throws Exception {
+    void keptWorkOutlivesItsCallAndItsConnection() throws Exception {
         Account account = connect(1);
         Charge call = account.charge(limit -> {});
         call.add(Use.WORK, MIB);
-        Charge work = call.detachWork();
+        CompletableFuture<?> work = new CompletableFuture<>();
+        call.keepUntil(work);
         call.close();
         account.close();
         assertThat(call.tryAdd(Use.WORK, 1)).isFalse();
         assertThat(budget.usedBytes(Use.WORK)).isEqualTo(MIB);
-        work.close();
+        work.complete(null);
         assertThat(budget.usedBytes(Use.WORK) + budget.usedBytes(Use.LASTING)).isZero();
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
@@ -26,10 +27,14 @@ import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
 import io.jangada.transport.x509.KeyedCertificate;
+import java.io.BufferedReader;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -234,6 +239,63 @@ class ClientTlsTest {
                         .startsWith("HTTP/1.1 200 ")
                         .contains("jangada_certificate_expiry_seconds{connections=\"clients\"} ");
             }
+        }
+    }
+
+    private SSLSocket connect(ClientPort port) throws Exception {
+        SSLContext context = TlsCredentials.newContext(null, TlsCredentials.trustOf(folder.resolve("ca.crt")));
+        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
+        socket.setReceiveBufferSize(4 << 10);
+        socket.setSoTimeout(60_000);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port.number()));
+        socket.startHandshake();
+        return socket;
+    }
+
+    /** With TLS 1.3, each further call of {@code startHandshake} sends a key update that requires an answer. */
+    @Test
+    void unreadAnswersToKeyUpdatesEndTheConnection() throws Exception {
+        try (ClientPort port = open(false, List.of("TLSv1.3"));
+                SSLSocket socket = connect(port)) {
+            assertThatThrownBy(() -> {
+                        // The answers are larger than the buffers of the operating system.
+                        for (int i = 0; i < 400_000; i++) {
+                            socket.startHandshake();
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
+            assertThat(member.backend().budget().refusals(Limit.CONTROL_FRAMES)).isOne();
+        }
+    }
+
+    @Test
+    void aClientThatReadsTheAnswersCanUpdateItsKeysOften() throws Exception {
+        try (ClientPort port = open(false, List.of("TLSv1.3"));
+                SSLSocket socket = connect(port)) {
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            for (int i = 0; i < 300; i++) {
+                socket.startHandshake();
+                socket.getOutputStream()
+                        .write("HEAD /version HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(in.lines().takeWhile(line -> !line.isEmpty()).toList())
+                        .first(STRING)
+                        .startsWith("HTTP/1.1 ");
+            }
+        }
+    }
+
+    @Test
+    void aRenegotiationEndsTheConnection() throws Exception {
+        try (ClientPort port = open(false, List.of("TLSv1.2"));
+                SSLSocket socket = connect(port)) {
+            assertThatThrownBy(() -> {
+                        socket.startHandshake();
+                        request(socket, "/version");
+                        new DataInputStream(socket.getInputStream()).readByte();
+                    })
+                    .isInstanceOf(IOException.class);
+            assertThat(member.backend().budget().refusals(Limit.CONTROL_FRAMES)).isOne();
         }
     }
 

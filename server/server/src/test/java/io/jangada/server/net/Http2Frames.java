@@ -65,12 +65,40 @@ public final class Http2Frames {
         return frame(HEADERS, END_HEADERS, stream, block(method).toByteArray());
     }
 
+    /** Adds the headers of a call and one more. */
+    public Http2Frames headers(int stream, String method, String name, String value) {
+        ByteArrayOutputStream block = block(method);
+        block.write(0);
+        text(block, name);
+        text(block, value);
+        return headerFrames(stream, block, 0);
+    }
+
+    /** Adds the headers of a request with the method POST, without its body. */
+    public Http2Frames beginPost(int stream, String path) {
+        return plainHeaders(stream, 0x83, path, 0);
+    }
+
     /** Adds a whole request with the method GET. */
     public Http2Frames get(int stream, String path) {
+        return plainHeaders(stream, 0x82, path, END_STREAM);
+    }
+
+    /** Adds a whole request with the method POST and an empty body. */
+    Http2Frames post(int stream, String path) {
+        return plainHeaders(stream, 0x83, path, END_STREAM);
+    }
+
+    /** Adds a whole request with the method POST and a body that fits into one frame. */
+    Http2Frames post(int stream, String path, String body) {
+        return beginPost(stream, path).frame(DATA, END_STREAM, stream, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Http2Frames plainHeaders(int stream, int method, String path, int flags) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
-        block.writeBytes(new byte[] {(byte) 0x82, (byte) 0x86, 0x04});
+        block.writeBytes(new byte[] {(byte) method, (byte) 0x86, 0x04});
         text(block, path);
-        return frame(HEADERS, END_HEADERS | END_STREAM, stream, block.toByteArray());
+        return headerFrames(stream, block, flags);
     }
 
     /** Adds a call with this many more headers of more than 100 bytes. */
@@ -81,12 +109,16 @@ public final class Http2Frames {
             text(block, "name" + i);
             text(block, "a".repeat(100));
         }
+        return headerFrames(stream, block, 0);
+    }
+
+    private Http2Frames headerFrames(int stream, ByteArrayOutputStream block, int flags) {
         byte[] all = block.toByteArray();
         for (int from = 0; from < all.length; from += MAX_FRAME_BYTES) {
             int to = Math.min(all.length, from + MAX_FRAME_BYTES);
             frame(
                     from == 0 ? HEADERS : CONTINUATION,
-                    to == all.length ? END_HEADERS : 0,
+                    (from == 0 ? flags : 0) | (to == all.length ? END_HEADERS : 0),
                     stream,
                     Arrays.copyOfRange(all, from, to));
         }
@@ -107,7 +139,11 @@ public final class Http2Frames {
     }
 
     private static void text(ByteArrayOutputStream block, String text) {
-        block.write(text.length());
+        // The length is an integer with a prefix of 7 bits (RFC 7541, §5.1).
+        block.write(Math.min(127, text.length()));
+        for (int rest = text.length() - 127; rest >= 0; rest = rest < 128 ? -1 : rest >> 7) {
+            block.write(rest < 128 ? rest : rest | 128);
+        }
         block.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -3,11 +3,15 @@ package io.jangada.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
+import io.jangada.server.config.WebOrigins;
+import io.jangada.server.measure.CallCounts;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
@@ -15,6 +19,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +36,8 @@ class Http2SessionTest {
         Turns turns = new Turns(channel.eventLoop());
         Account account = Objects.requireNonNull(budget.open(InetAddress.getLoopbackAddress(), turns::addFirst));
         Input input = new Input(account, turns, channel);
-        ConnectionParts client = new ConnectionParts(routes, new HttpSessions(), account, turns, input);
+        ConnectionParts client =
+                new ConnectionParts(routes, new HttpSessions(), account, turns, new CallWindow(turns), input);
         channel.pipeline().addLast(input, Http2Session.create(client, 20_000));
     }
 
@@ -84,6 +90,98 @@ class Http2SessionTest {
         channel.writeInbound(Unpooled.wrappedBuffer(frame));
         assertThat(budget.usedBytes(ClientBudget.Use.LASTING) - before).isEqualTo(frame.length);
         channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void aResetAfterTheWaitForMemoryPreventsTheResponse() {
+        serve(exchange -> exchange.respond(1 << 20, () -> {
+            handled++;
+            return new CompletableFuture<>();
+        }));
+        Charge others = fillBudget();
+        send(new Http2Frames().begin().get(1, "/metrics"));
+        runTurns();
+        assertThat(budget.hasWaiting()).isTrue();
+        others.close();
+        send(new Http2Frames().cancel(1));
+        runTurns();
+        assertThat(handled).isZero();
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void aJsonCallMayWaitAgainAfterItsConversion() {
+        serveJson(KVGrpc.getPutMethod());
+        Charge others = fillBudget();
+        send(new Http2Frames().begin().post(1, "/v3/kv/put", "{\"value\":\"" + "AAAA".repeat(3_000) + "\"}"));
+        passSeconds(Limit.MEMORY_WAIT.value() - 1);
+        others.close();
+        others = fillBudget();
+        passSeconds(Limit.MEMORY_WAIT.value() - 1);
+        assertThat(handled).isZero();
+        others.close();
+        runTurns();
+        assertThat(handled).isOne();
+        channel.finishAndReleaseAll();
+    }
+
+    /** The service wants no requests. With a closed window, the client is the cause, although nothing is unsent. */
+    @ParameterizedTest
+    @CsvSource({"65535, 0", "0, 1"})
+    void aFullyReceivedStreamIsStalledOnlyIfItsClientCannotReceive(int window, int refusals) {
+        serveJson(WatchGrpc.getWatchMethod());
+        send(new Http2Frames().begin().setting(WINDOW, window).post(1, "/v3/watch", "{}".repeat(7_000)));
+        runTurns();
+        assertThat(handled).isOne();
+        fillBudget().await(budget.limitBytes(), () -> {});
+        passSeconds(2L * Limit.MEMORY_WAIT.value());
+        assertThat(budget.refusals(Limit.STALLED_CLIENT)).isEqualTo(refusals);
+        assertThat(budget.refusals(Limit.MEMORY_WAIT)).as("the other client").isOne();
+        channel.finishAndReleaseAll();
+    }
+
+    /** Serves a method that only counts its calls. */
+    private <Q, A> void serveJson(MethodDescriptor<Q, A> method) {
+        GrpcServices services =
+                services(ServerServiceDefinition.builder(Objects.requireNonNull(method.getServiceName()))
+                        .addMethod(method, (call, headers) -> {
+                            handled++;
+                            return new ServerCall.Listener<>() {};
+                        })
+                        .build());
+        serve(exchange -> Objects.requireNonNull(new JsonGateway(services, WebOrigins.NONE).begin(exchange)));
+    }
+
+    private static GrpcServices services(ServerServiceDefinition service) {
+        return new GrpcServices(
+                name -> service,
+                new CallRules(
+                        100_000,
+                        method -> {},
+                        () -> false,
+                        (call, failure) -> Status.INTERNAL,
+                        new CallCounts(() -> "")));
+    }
+
+    /** Leaves memory for the bytes of requests, but none for work. */
+    private Charge fillBudget() {
+        Charge others = Objects.requireNonNull(budget.open(InetAddress.getLoopbackAddress(), Runnable::run))
+                .charge(limit -> {});
+        others.add(ClientBudget.Use.WORK, budget.limitBytes() / 32 * 31);
+        return others;
+    }
+
+    private void runTurns() {
+        do {
+            channel.runPendingTasks();
+        } while (channel.hasPendingTasks());
+    }
+
+    private void passSeconds(long seconds) {
+        for (int i = 0; i < seconds * 1_000 / ClientBudget.TICK_MILLIS; i++) {
+            runTurns();
+            budget.tick();
+        }
     }
 
     @Test
@@ -206,8 +304,7 @@ class Http2SessionTest {
                     };
                 })
                 .build();
-        GrpcServices services = new GrpcServices(
-                name -> watches, new CallRules(1_000, method -> {}, () -> false, (call, failure) -> Status.INTERNAL));
+        GrpcServices services = services(watches);
         serve(exchange -> Objects.requireNonNull(services.begin(exchange)));
         Http2Frames frames = streams(new Http2Frames().begin(), 100);
         for (int i = 0; i < 100; i++) {

@@ -201,6 +201,13 @@ class JsonGatewayTest {
     }
 
     @Test
+    void aReadMayExceedTheSizeOfAGrpcMessage() throws Exception {
+        String value = Base64.getEncoder().encodeToString(new byte[5 << 19]);
+        assertThat(post("kv/txn", "{'compare':[{'key':'YQ==','target':'VALUE','value':'" + value + "'}]}"))
+                .startsWith("200 ");
+    }
+
+    @Test
     void otherMethodsAndPathsAreRejected() throws Exception {
         HttpResponse<String> got =
                 client.send(HttpRequest.newBuilder(uri("/v3/kv/range")).GET().build(), BodyHandlers.ofString());

@@ -19,9 +19,11 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrpc;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.WatchGrpc;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -206,7 +208,7 @@ class JsonRequestsTest {
                 .contains("password", "surrogate")
                 .doesNotContain("secret");
         byte[] latin1 = "{\"password\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1);
-        assertThatThrownBy(() -> JsonRequests.read(LOGIN, Unpooled.wrappedBuffer(latin1)))
+        assertThatThrownBy(() -> JsonRequests.messages(LOGIN, Unpooled.wrappedBuffer(latin1)))
                 .hasMessageContaining("UTF-8");
     }
 
@@ -246,6 +248,12 @@ class JsonRequestsTest {
     }
 
     private static List<?> readExactly(MethodDescriptor<?, ?> method, String json) {
-        return JsonRequests.read(method, Unpooled.wrappedBuffer(json.getBytes(StandardCharsets.UTF_8)));
+        ByteBuf messages = JsonRequests.messages(method, Unpooled.wrappedBuffer(json.getBytes(StandardCharsets.UTF_8)));
+        List<Object> requests = new ArrayList<>();
+        while (messages.isReadable()) {
+            requests.add(MessageCost.parse(
+                    method, messages.readSlice(messages.skipBytes(1).readInt())));
+        }
+        return requests;
     }
 }

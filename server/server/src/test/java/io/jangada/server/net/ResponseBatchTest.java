@@ -47,7 +47,8 @@ class ResponseBatchTest {
             exchanges.add((Http2Exchange) exchange);
             return Exchange.Listener.NONE;
         };
-        session = Http2Session.create(new ConnectionParts(routes, new HttpSessions(), account, turns, input), 20_000);
+        session = Http2Session.create(
+                new ConnectionParts(routes, new HttpSessions(), account, turns, new CallWindow(turns), input), 20_000);
         channel.pipeline().addLast(new Actions(), input, session);
         send(new Http2Frames().preface());
     }

@@ -60,8 +60,8 @@ class ServerErrorTest {
         table.put(
                 ServerError.INDEX_FULL,
                 "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded: the index of keys fills its memory, a"
-                        + " third of the smallest heap of all members. Delete keys and compact, or raise the heap (-Xmx"
-                        + " in JANGADA_JAVA_OPTS)");
+                        + " third of the smallest heap of all members. Delete keys and compact, remove leases, users"
+                        + " or roles, or raise the heap (-Xmx in JANGADA_JAVA_OPTS)");
         return table;
     }
 

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 /** The settings of a server in YAML files and environment variables, in the own form and in that of etcd. */
 final class ConfigTarget implements FuzzTarget {
     /** The input has lines of the form NAME=VALUE instead of YAML. */
-    private static final int VARIABLES = 1;
+    static final int VARIABLES = 1;
 
-    private static final int OF_ETCD = 2;
+    static final int OF_ETCD = 2;
 
     private static final String SECURE_CLUSTER = """
             name: a
@@ -105,6 +105,12 @@ final class ConfigTarget implements FuzzTarget {
     @Override
     public long fixedBytes() {
         return 2 << 20;
+    }
+
+    /** Each unknown variable is compared with all known names. */
+    @Override
+    public long bytesPerInputByte() {
+        return 8 << 10;
     }
 
     @Override

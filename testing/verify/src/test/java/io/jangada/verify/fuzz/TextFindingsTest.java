@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.transport.tls.PemFile;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +38,17 @@ final class TextFindingsTest {
             byte[] headers = "\u0005\u0001:method GET\n:scheme http\n:path /%zz".getBytes(UTF_8);
             byte[] input = Pieces.join(Pieces.piece(GrpcTarget.HEADER_LINES, headers));
             assertThatCode(() -> server.accepts(input)).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void suggestionsForManyUnknownVariablesNeedLittleMemory() throws Exception {
+        String variables = IntStream.range(0, 2_000)
+                .mapToObj(number -> "ETCD_UNKNOWN_SETTING_" + number + "=a")
+                .collect(Collectors.joining("\n"));
+        try (ConfigTarget target = new ConfigTarget()) {
+            byte[] input = ConfigTarget.input(ConfigTarget.OF_ETCD | ConfigTarget.VARIABLES, variables);
+            assertThat(InputCheck.run(target, input)).isTrue();
         }
     }
 
