@@ -49,24 +49,29 @@ public final class NearestName {
         String from = normal.apply(given);
         return known.stream()
                 .filter(name -> isWithin(from, normal.apply(name), maxEdits.applyAsInt(name.length())))
-                .min(Comparator.comparingInt(name -> edits(from, normal.apply(name))));
+                .min(Comparator.comparingInt(name -> edits(from, normal.apply(name), Integer.MAX_VALUE)));
     }
 
     /** Compares the lengths first, so that a long text takes no time. */
     private static boolean isWithin(String from, String to, int maxEdits) {
-        return Math.abs(from.length() - to.length()) <= maxEdits && edits(from, to) <= maxEdits;
+        return Math.abs(from.length() - to.length()) <= maxEdits && edits(from, to, maxEdits) <= maxEdits;
     }
 
-    /** Returns the number of characters to insert, delete, replace or swap with their neighbor. */
-    private static int edits(String from, String to) {
+    /**
+     * Returns the number of characters to insert, delete, replace or swap with their neighbor. If that exceeds the
+     * limit, returns any number above the limit.
+     */
+    private static int edits(String from, String to, int limit) {
         // A row depends only on the two before it.
         int[][] rows = new int[3][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {
             int[] row = rows[i % 3];
             int[] previous = rows[(i + 2) % 3];
-            for (int j = 0; j <= to.length(); j++) {
-                if (i == 0 || j == 0) {
-                    row[j] = i + j;
+            row[0] = i;
+            int least = i;
+            for (int j = 1; j <= to.length(); j++) {
+                if (i == 0) {
+                    row[j] = j;
                     continue;
                 }
                 int change = previous[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
@@ -77,6 +82,11 @@ public final class NearestName {
                         && from.charAt(i - 2) == to.charAt(j - 1)) {
                     row[j] = Math.min(row[j], 1 + rows[(i + 1) % 3][j - 2]);
                 }
+                least = Math.min(least, row[j]);
+            }
+            // No later row has a smaller number.
+            if (least > limit) {
+                return least;
             }
         }
         return rows[from.length() % 3][to.length()];

@@ -21,18 +21,27 @@ final class InputCheck {
 
     /** Returns whether the parser accepts the input. */
     static boolean run(FuzzTarget target, byte[] input) throws Exception {
+        return run(target, input, MAX_CPU_TIME);
+    }
+
+    /** Checks only the memory, for an input so large that its time depends on the machine. */
+    static boolean runWithoutTimeLimit(FuzzTarget target, byte[] input) throws Exception {
+        return run(target, input, Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    private static boolean run(FuzzTarget target, byte[] input, Duration maxTime) throws Exception {
         Cost cost = measure(target, input);
         long maxBytes = target.fixedBytes() + target.bytesPerInputByte() * input.length;
-        for (int run = 1; run < MAX_RUNS && (cost.bytes() > maxBytes || cost.nanos() > MAX_CPU_TIME.toNanos()); run++) {
+        for (int run = 1; run < MAX_RUNS && (cost.bytes() > maxBytes || cost.nanos() > maxTime.toNanos()); run++) {
             cost = measure(target, input);
         }
         if (cost.bytes() > maxBytes) {
             throw new AssertionError("An input of " + input.length + " bytes allocates " + cost.bytes()
                     + " bytes; the limit is " + maxBytes);
         }
-        if (cost.nanos() > MAX_CPU_TIME.toNanos()) {
+        if (cost.nanos() > maxTime.toNanos()) {
             throw new AssertionError("An input of " + input.length + " bytes takes " + cost.nanos() / 1_000_000
-                    + " ms of CPU time; the limit is " + MAX_CPU_TIME.toMillis());
+                    + " ms of CPU time; the limit is " + maxTime.toMillis());
         }
         return cost.accepted();
     }

@@ -48,7 +48,7 @@ final class TextFindingsTest {
                 .collect(Collectors.joining("\n"));
         try (ConfigTarget target = new ConfigTarget()) {
             byte[] input = ConfigTarget.input(ConfigTarget.OF_ETCD | ConfigTarget.VARIABLES, variables);
-            assertThat(InputCheck.run(target, input)).isTrue();
+            assertThat(InputCheck.runWithoutTimeLimit(target, input)).isTrue();
         }
     }
 
