@@ -8,6 +8,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
@@ -36,6 +37,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 class HostAdviceTest {
     private static final GroupId GROUP = new GroupId(77);
     private static final Duration LONG = Duration.ofMinutes(1);
+    /** A pause of the machine must not end a leadership. */
+    private static final Timing TIMING = Timing.ofMillis(50, 2_000, 3_000);
+
     private static final NodeId SECOND = NodeId.of(2);
 
     private final List<String> addresses = FreeAddresses.take(2);
@@ -55,6 +59,7 @@ class HostAdviceTest {
         return RaftHost.builder()
                 .self(NodeId.of(id), addresses.get(id - 1))
                 .segmentBytes(1 << 20)
+                .timing(TIMING)
                 .directory(folder.resolve("host" + id))
                 .start();
     }
@@ -117,6 +122,7 @@ class HostAdviceTest {
                 .self(NodeId.of(id), "n" + id + ":1")
                 .inMemory()
                 .network(network)
+                .timing(TIMING)
                 .requestTimeout(LONG);
     }
 

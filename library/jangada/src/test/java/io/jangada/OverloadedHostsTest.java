@@ -67,11 +67,13 @@ class OverloadedHostsTest {
             List<RaftNode<?>> nodes = startGroups(one, 2, both);
             startGroups(two, 1, true);
 
-            while (one.status().groups().idle() < GROUPS) {
+            while (one.status().groups().idle() < GROUPS
+                    || nodes.stream()
+                            .anyMatch(node -> node.status().raft().leader().isNone())) {
                 Thread.sleep(50);
             }
 
-            assertThat(nodes).allMatch(node -> !node.status().raft().leader().isNone());
+            assertThat(one.status().groups().running()).isEqualTo(GROUPS);
             slow.set(false);
         }
     }

@@ -271,7 +271,7 @@ class PeerTlsTest {
             assertThat(t1.stats().connectionsAccepted()).isOne();
             assertThatThrownBy(() -> {
                         // The answers are larger than the buffers of the operating system.
-                        for (int i = 0; i < 400_000; i++) {
+                        for (int i = 0; i < 2_000_000; i++) {
                             socket.startHandshake();
                         }
                     })

@@ -37,6 +37,7 @@ import io.jangada.kv.model.Permission;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -121,7 +122,10 @@ class CostlyReadsTest {
         assertThatThrownBy(() -> kv.range(FIRST)).hasMessageContaining("too many requests");
         // The event loop removes a canceled timer before it serves the next call.
         get();
-        System.gc();
+        // Java 17 skips a requested collection while a thread is in a critical region of JNI.
+        for (var marker = new WeakReference<>(new Object()); marker.get() != null; ) {
+            System.gc();
+        }
         assertThat(rejected).singleElement().matches(task -> task.get() == null);
     }
 
@@ -260,13 +264,14 @@ class CostlyReadsTest {
         AuthGrpc.AuthFutureStub auth = AuthGrpc.newFutureStub(channel);
         AuthUserAddRequest.Builder user = AuthUserAddRequest.newBuilder().setPassword("secret");
         List<Future<?>> calls = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < 900; i++) {
             calls.add(auth.userAdd(user.setName("u" + i).build()));
         }
         get();
+        Collections.reverse(calls);
         calls.forEach(call -> call.cancel(true));
         auth.userAdd(user.setName("last").build()).get();
-        assertThat(port.store().auth().users()).doesNotContainKey("u45");
+        assertThat(port.store().auth().users()).doesNotContainKey("u895");
     }
 
     private void get() {

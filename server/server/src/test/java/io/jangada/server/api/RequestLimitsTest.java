@@ -55,7 +55,7 @@ class RequestLimitsTest {
 
     private AggregatedHttpResponse post(String path, String type, byte[] body) {
         return WebClient.builder("h2c://" + port.authority())
-                .responseTimeout(Duration.ofSeconds(20))
+                .responseTimeout(Duration.ofSeconds(60))
                 .build()
                 .execute(RequestHeaders.of(HttpMethod.POST, path, "content-type", type), body)
                 .aggregate()

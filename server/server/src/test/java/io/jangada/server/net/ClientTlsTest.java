@@ -259,7 +259,7 @@ class ClientTlsTest {
                 SSLSocket socket = connect(port)) {
             assertThatThrownBy(() -> {
                         // The answers are larger than the buffers of the operating system.
-                        for (int i = 0; i < 400_000; i++) {
+                        for (int i = 0; i < 2_000_000; i++) {
                             socket.startHandshake();
                         }
                     })
