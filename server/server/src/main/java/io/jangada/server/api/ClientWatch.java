@@ -4,7 +4,6 @@ import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchCreateRequest.FilterType;
 import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.model.Bytes;
-import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
 import io.jangada.server.auth.StandingPermission;
@@ -31,6 +30,9 @@ final class ClientWatch {
     private boolean idle = true;
     /** True if the last response has announced another fragment. */
     private boolean insideResponse;
+
+    /** A batch of changes, and its events in the form of {@link EventEncoder#encode}. */
+    record Changes(WatchBatch batch, List<byte[]> fragments) {}
 
     /** @param listener gets this watch on any thread when it may have changes again */
     ClientWatch(
@@ -122,17 +124,18 @@ final class ClientWatch {
         return position.pendingBytes(BATCH_BYTES, !format.hasFragments());
     }
 
-    /** Returns the changes that {@link #pendingBytes} has measured. */
-    WatchBatch poll(long bytes) {
-        return bytes == 0 || format.hasFragments() ? position.pollPart(bytes) : position.poll(bytes);
+    /** Reads and encodes the changes that {@link #pendingBytes} has measured. Any one thread may call this. */
+    Changes poll(long bytes, EventEncoder encoder) {
+        WatchBatch batch = bytes == 0 || format.hasFragments() ? position.pollPart(bytes) : position.poll(bytes);
+        return new Changes(batch, batch.events().isEmpty() ? List.of() : encoder.encode(batch.events(), format));
     }
 
     /**
      * Returns the encoded events of each response: of one, or of none if the filters drop all changes. Larger ones are
      * split if the client supports that.
      */
-    List<byte[]> encode(List<WatchEvent> events, EventEncoder encoder) {
-        List<byte[]> fragments = encoder.encode(events, format);
+    List<byte[]> responses(Changes changes) {
+        List<byte[]> fragments = changes.fragments();
         idle &= fragments.isEmpty();
         if (position.isInsideRevision()) {
             insideResponse |= !fragments.isEmpty();

@@ -110,7 +110,7 @@ final class StoreReads {
         return read -> {
             T answer = query.apply(read);
             call.whenEncoded(read::release);
-            call.reply(() -> answer);
+            call.replyWith(answer);
         };
     }
 

@@ -26,14 +26,17 @@ import org.slf4j.LoggerFactory;
 /**
  * One call of a client with its start time, its deadline, the memory that it uses, and its response.
  *
- * <p>The response is encoded and sent on the event loop of the call's connection. Each call gets exactly one response,
- * whatever fails; later ones are ignored.
+ * <p>The response is sent on the event loop of the call's connection. Each call gets exactly one response, whatever
+ * fails; later ones are ignored.
  */
 final class UnaryCall<T extends MessageLite> extends TimedCall {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryCall.class);
 
     /** If a client sets a shorter timeout than the server, it gets its response this long before its own timeout. */
     private static final long CLIENT_MARGIN_MILLIS = 200;
+
+    /** The encoding of a larger response would block the event loop for too long. */
+    private static final int SMALL_RESPONSE_BYTES = 256 << 10;
 
     private final String method;
     private final StreamObserver<T> observer;
@@ -162,7 +165,15 @@ final class UnaryCall<T extends MessageLite> extends TimedCall {
     /** Sends the supplied response, or the error that the supplier throws. The supplier runs on the event loop. */
     void reply(Supplier<T> answer) {
         enter(CallStage.RESPOND);
-        onEventLoop(() -> send(answer.get()));
+        onEventLoop(() -> send(answer.get(), null));
+    }
+
+    /** Sends a response that this thread has built. This thread also encodes a large one, except as JSON. */
+    void replyWith(T answer) {
+        enter(CallStage.RESPOND);
+        boolean large = answer.getSerializedSize() > SMALL_RESPONSE_BYTES;
+        byte[] encoded = large && canStream() && !ended ? answer.toByteArray() : null;
+        onEventLoop(() -> send(answer, encoded));
     }
 
     /** Returns whether {@link #stream} is possible. Thread-safe. */
@@ -261,7 +272,7 @@ final class UnaryCall<T extends MessageLite> extends TimedCall {
         closeRange();
     }
 
-    private void send(T answer) {
+    private void send(T answer, byte @Nullable [] encoded) {
         if (ended) {
             release.run();
             return;
@@ -269,7 +280,11 @@ final class UnaryCall<T extends MessageLite> extends TimedCall {
         ended = true;
         endAction.run();
         try {
-            observer.onNext(answer);
+            if (encoded == null) {
+                observer.onNext(answer);
+            } else {
+                context.sendEncoded(encoded);
+            }
             observer.onCompleted();
             answered = true;
         } catch (Throwable e) {

@@ -10,6 +10,7 @@ import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.WatchBatch;
+import io.jangada.server.api.ClientWatch.Changes;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.net.ClientBudget.Use;
@@ -46,7 +47,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     /** A batch of this size needs no reservation, which would take the lock of the budget once more. */
     private static final long UNRESERVED_BYTES = 16 << 10;
 
-    /** A larger batch takes too long to read on the event loop. */
+    /** A larger batch takes too long to read and encode on the event loop. */
     private static final long RECENT_BYTES = 2 << 20;
 
     private final WatchService service;
@@ -304,18 +305,18 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     private void read(ClientWatch watch, long bytes, long reserved, boolean onOtherThread) {
-        Consumer<WatchBatch> send = batch -> {
+        Consumer<Changes> send = changes -> {
             watch.dequeued();
-            deliver(watch, batch);
+            deliver(watch, changes);
             charge().add(Use.WORK, -reserved);
         };
         if (!onOtherThread) {
-            send.accept(watch.poll(bytes));
+            send.accept(watch.poll(bytes, service.encoder()));
             return;
         }
-        readOnOtherThread(() -> watch.poll(bytes), send.andThen(batch -> {
+        readOnOtherThread(() -> watch.poll(bytes, service.encoder()), send.andThen(changes -> {
             // A call of the listener during the poll has found the watch queued.
-            if (batch.events().isEmpty()) {
+            if (changes.batch().events().isEmpty()) {
                 enqueue(watch);
             }
         }));
@@ -341,11 +342,12 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         ready();
     }
 
-    private void deliver(ClientWatch watch, WatchBatch batch) {
+    private void deliver(ClientWatch watch, Changes changes) {
         if (hasEnded() || watches.get(watch.id()) != watch) {
             return;
         }
         unfinished = null;
+        WatchBatch batch = changes.batch();
         if (batch.compactRevision() != 0) {
             remove(watch);
             send(WatchResponse.newBuilder()
@@ -360,7 +362,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         if (!events.isEmpty() && isPermitted(watch)) {
             byte[] header =
                     service.encodedHeader(events.get(events.size() - 1).kv().modRevision());
-            for (byte[] fragment : watch.encode(events, service.encoder())) {
+            for (byte[] fragment : watch.responses(changes)) {
                 sendEncoded(header, watch.encodedId(), fragment);
             }
             unfinished = watch.isInsideResponse() ? watch : null;

@@ -202,6 +202,13 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    /** Charges the current memory for work once more, until the work is done. The caller releases its own part. */
+    void keepWorkUntil(CompletionStage<?> done) {
+        synchronized (budget) {
+            addUntil(done, closed ? 0 : holdings.of(Use.WORK) - unsentBytes);
+        }
+    }
+
     private void addToAccount(long bytes) {
         synchronized (budget) {
             budget.add(account, Use.WORK, bytes);

@@ -75,8 +75,8 @@ public interface IncomingCall {
     void end(Status status);
 
     /**
-     * Sends a response of a stream whose encoding consists of these parts. Do not modify them after this call: other
-     * calls can send the same arrays.
+     * Sends a response whose encoding consists of these parts. Do not modify them after this call: other calls can send
+     * the same arrays.
      */
     void sendEncoded(byte[]... parts);
 

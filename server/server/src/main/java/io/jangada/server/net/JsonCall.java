@@ -17,12 +17,15 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +49,7 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     /** The memory for the conversion of a body, as a multiple of its size ({@link JsonRequests}). */
     private static final long CONVERSION_GROWTH = 8;
 
-    /** A larger single response would block the event loop for too long while it is printed. */
+    /** A larger message would block the event loop for too long while it is printed. */
     private static final int SMALL_RESPONSE_BYTES = 256 << 10;
 
     /** The budget limits the queue, because each response stays charged. */
@@ -54,11 +57,13 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
 
     private final boolean streams;
     private final ByteBuf body = Unpooled.buffer(0);
+    /** A large message that another thread prints, and the messages after it. */
+    private final Queue<Supplier<A>> unprinted = new ArrayDeque<>(1);
     /** The reason why the rest of the body is discarded. Many clients read no response before they have sent it. */
     private @Nullable Status rejection;
 
-    /** The only message of the response, if it is large. It is printed when the service ends the call. */
-    private @Nullable A largeMessage;
+    /** The status that follows the unprinted messages; null until the service ends the call. */
+    private @Nullable Status lastStatus;
 
     private boolean started;
 
@@ -147,13 +152,37 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
 
     @Override
     public void sendMessage(A message) {
-        int bytes = ((MessageLite) message).getSerializedSize();
+        send(((MessageLite) message).getSerializedSize(), () -> message);
+    }
+
+    @Override
+    public void sendEncoded(byte[]... parts) {
+        ByteBuf encoded = Unpooled.wrappedBuffer(parts);
+        send(encoded.readableBytes(), () -> getMethodDescriptor().parseResponse(new ByteBufInputStream(encoded)));
+    }
+
+    private void send(int bytes, Supplier<A> message) {
         counts().sent(bytes);
-        if (streams || bytes <= SMALL_RESPONSE_BYTES) {
-            write(200, print(message));
-        } else {
-            largeMessage = message;
+        if (unprinted.isEmpty() && bytes <= SMALL_RESPONSE_BYTES) {
+            write(200, print(message.get()));
+            return;
         }
+        unprinted.add(message);
+        if (unprinted.size() == 1) {
+            printNext();
+        }
+    }
+
+    /** A stream sends few messages after a large one, because it is not ready until that is printed. */
+    @Override
+    public boolean isReady() {
+        return unprinted.isEmpty() && super.isReady();
+    }
+
+    private void printNext() {
+        Supplier<A> message = unprinted.element();
+        charge().keepWorkUntil(CompletableFuture.supplyAsync(() -> print(message.get()), PRINTERS)
+                .whenCompleteAsync(this::printed, eventLoop()));
     }
 
     /** Thread-safe. */
@@ -170,11 +199,6 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
         return json;
     }
 
-    @Override
-    public void sendEncoded(byte[]... parts) {
-        sendMessage(getMethodDescriptor().parseResponse(new ByteBufInputStream(Unpooled.wrappedBuffer(parts))));
-    }
-
     private void write(int status, ByteBuf text) {
         if (!started) {
             started = true;
@@ -185,13 +209,10 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
 
     @Override
     void sendStatus(Status status) {
-        A message = largeMessage;
-        largeMessage = null;
-        if (message == null || !status.isOk()) {
+        if (unprinted.isEmpty()) {
             endResponse(status);
         } else {
-            charge().keepUntil(CompletableFuture.supplyAsync(() -> print(message), PRINTERS)
-                    .whenCompleteAsync(this::printed, eventLoop()));
+            lastStatus = status;
         }
     }
 
@@ -199,10 +220,19 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
         if (json == null) {
             LOG.error("cannot print the response of {}", getMethodDescriptor().getFullMethodName(), failure);
             // The request may have taken effect, so its client must not get a rejection.
-            endResponse(ServerError.TIMED_OUT.status());
+            end(ServerError.TIMED_OUT.status());
+            lastStatus = ServerError.TIMED_OUT.status();
+            unprinted.clear();
         } else {
             write(200, json);
-            endResponse(Status.OK);
+            unprinted.remove();
+        }
+        if (!unprinted.isEmpty()) {
+            printNext();
+        } else if (lastStatus != null) {
+            endResponse(lastStatus);
+        } else {
+            writable();
         }
     }
 

@@ -209,7 +209,7 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
     }
 
     @Override
-    public final boolean isReady() {
+    public boolean isReady() {
         return !isClosed() && exchange.isWritable();
     }
 
