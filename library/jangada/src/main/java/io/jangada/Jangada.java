@@ -1,10 +1,13 @@
 package io.jangada;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.config.Limits;
@@ -46,6 +49,9 @@ public final class Jangada<R> {
     private final NodeSettings settings;
     private final PeerSettings endpoint = new PeerSettings();
     private final StoreSettings stores;
+    /** Null unless the node runs on a host. */
+    private final @Nullable GroupId group;
+
     private final @Nullable HostedStart<R> onHost;
     private @Nullable Executor executor;
 
@@ -58,16 +64,18 @@ public final class Jangada<R> {
             StateMachine<R> stateMachine,
             NodeSettings settings,
             StoreSettings stores,
+            @Nullable GroupId group,
             @Nullable HostedStart<R> onHost) {
         this.stateMachine = requireNonNull(stateMachine, "stateMachine");
         this.settings = settings;
         this.stores = stores;
+        this.group = group;
         this.onHost = onHost;
     }
 
     /** Returns a builder for a node that replicates a state machine. Each node needs its own state machine object. */
     public static <R> Jangada<R> builder(StateMachine<R> stateMachine) {
-        return new Jangada<>(stateMachine, new NodeSettings(), new StoreSettings(), null);
+        return new Jangada<>(stateMachine, new NodeSettings(), new StoreSettings(), null, null);
     }
 
     /**
@@ -125,17 +133,18 @@ public final class Jangada<R> {
      * {@link RaftNode#changeMembership}.
      */
     public Jangada<R> peer(NodeId id, String address) {
-        settings.name(id, address);
-        if (PeerSettings.parse(address).getPort() == 0) {
-            throw new IllegalArgumentException("Cannot connect to port 0 of \"" + address
-                    + "\". Write the port on which node " + id + " listens, as in 10.0.0.1:7000");
-        }
-        return this;
+        return checked(() -> {
+            settings.name(id, address);
+            if (PeerSettings.parse(address).getPort() == 0) {
+                throw new IllegalArgumentException("Cannot connect to port 0 of \"" + address
+                        + "\". Write the port on which node " + id + " listens, as in 10.0.0.1:7000");
+            }
+        });
     }
 
     /** Calls {@link #peer(NodeId, String)} with the identity that has this number, which must not be 0. */
     public Jangada<R> peer(long id, String address) {
-        return peer(NodeId.of(id), address);
+        return checked(() -> peer(NodeId.of(id), address));
     }
 
     /**
@@ -242,8 +251,7 @@ public final class Jangada<R> {
      * snapshot.
      */
     public Jangada<R> diskReserve(long bytes) {
-        stores.logOptions = stores.logOptions.withReserveBytes(bytes);
-        return this;
+        return checked(() -> stores.logOptions = stores.logOptions.withReserveBytes(bytes));
     }
 
     /** Sets the heartbeat interval and the election timeouts, the same on all nodes. */
@@ -263,7 +271,8 @@ public final class Jangada<R> {
     public Jangada<R> requestTimeout(Duration value) {
         requireNonNull(value, "value");
         if (value.isNegative() || value.isZero()) {
-            throw new IllegalArgumentException("The request timeout is " + value + "; it must be positive");
+            throw new IllegalArgumentException(
+                    inGroup(group, "The request timeout is " + value + "; it must be positive"));
         }
         settings.requestTimeout = value;
         return this;
@@ -300,8 +309,7 @@ public final class Jangada<R> {
      * @throws IllegalArgumentException if the value is not from 0 to 50
      */
     public Jangada<R> clockDriftPercent(int percent) {
-        settings.options = settings.options.withClockDriftPercent(percent);
-        return this;
+        return checked(() -> settings.options = settings.options.withClockDriftPercent(percent));
     }
 
     /** Sets when this node takes snapshots, if its state machine supports them. */
@@ -321,8 +329,7 @@ public final class Jangada<R> {
      * are sent or restored.
      */
     public Jangada<R> retainedSnapshots(int number) {
-        stores.snapshotOptions = stores.snapshotOptions.withRetained(number);
-        return this;
+        return checked(() -> stores.snapshotOptions = stores.snapshotOptions.withRetained(number));
     }
 
     /**
@@ -372,10 +379,18 @@ public final class Jangada<R> {
                 : NodeStart.run(stateMachine, settings, stores, new OwnSite(endpoint, executor));
     }
 
+    /** Makes a change, and names the group in its exception. */
+    private Jangada<R> checked(Runnable change) {
+        GroupErrors.run(group, change);
+        return this;
+    }
+
     private void requireNoHost(String setting) {
         if (onHost != null) {
-            throw new IllegalStateException("Cannot call " + setting
-                    + "() for one group: all groups of a host share this setting. Use RaftHost.builder()");
+            throw new IllegalStateException(inGroup(
+                    group,
+                    "Cannot call " + setting
+                            + "() for one group: all groups of a host share this setting. Use RaftHost.builder()"));
         }
     }
 }

@@ -73,7 +73,7 @@ public final class RaftHost implements AutoCloseable {
         }
         NodeSettings settings = parts.nodeSettings();
         StoreSettings stores = parts.storeSettings();
-        return new Jangada<>(stateMachine, settings, stores, () -> start(group, stateMachine, settings, stores));
+        return new Jangada<>(stateMachine, settings, stores, group, () -> start(group, stateMachine, settings, stores));
     }
 
     private <R> RaftNode<R> start(

@@ -239,6 +239,25 @@ class GroupNamesTest {
         }
     }
 
+    @Test
+    void exceptionsOfTheBuilderNameTheGroup() throws IOException {
+        try (RaftHost host = host()) {
+            Jangada<String> builder = host.group(GROUP, new Lines());
+            List<ThrowingCallable> invalid = List.of(
+                    () -> builder.peer(0, "n2:1"),
+                    () -> builder.peer(2, "n2"),
+                    () -> builder.peer(3, "n3:0"),
+                    () -> builder.diskReserve(-1),
+                    () -> builder.requestTimeout(Duration.ZERO),
+                    () -> builder.clockDriftPercent(51),
+                    () -> builder.retainedSnapshots(0));
+            assertThat(invalid).allSatisfy(call -> assertThatThrownBy(call)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageStartingWith(PREFIX));
+            assertThatThrownBy(builder::inMemory).hasMessageStartingWith(PREFIX);
+        }
+    }
+
     private static void add(RaftNode<?> node, NodeId id, String address) {
         node.changeMembership(MembershipChange.of(new MembershipStep.AddLearner(id, MemberInfo.at(address))), LONG)
                 .join();
