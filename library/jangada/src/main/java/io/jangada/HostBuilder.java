@@ -112,7 +112,8 @@ public final class HostBuilder {
 
     /**
      * Limits the memory for the requests, messages and entries of all groups together. The default is a quarter of the
-     * heap. A group that has its share rejects requests with an {@link io.jangada.api.error.OverloadedException}.
+     * heap. A group that has its share rejects requests with an {@link io.jangada.api.error.OverloadedException}. With
+     * TCP, a quarter of this limit is reserved for the messages that wait for other hosts.
      *
      * @param bytes at least 8 times the largest command
      */
@@ -195,6 +196,10 @@ public final class HostBuilder {
             opened.add(shared::close);
             shared.spreadLeaders(spreadsLeaders);
             shared.limitMemory(memory);
+            if (transport instanceof TcpTransport tcp) {
+                tcp.limitQueues(memory / 4);
+                shared.reserveMemory(memory / 4, tcp::queuedBytes);
+            }
             shared.writeWith(log::runExclusively);
             log.onRemoval(shared.reclaimWith(log::reclaim));
             return new RaftHost(

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -95,6 +96,16 @@ public final class SharedTransport implements AutoCloseable {
     /** Limits the memory for the requests, messages and entries of all groups. There is no limit by default. */
     public void limitMemory(long bytes) {
         groups.memory().limitTo(bytes);
+    }
+
+    /**
+     * Reserves a part of the {@linkplain #limitMemory limit} for the send queues of the transport, which must stay
+     * within it.
+     *
+     * @param inUse returns the current size of the queues, for {@link #memory}. It must be thread-safe
+     */
+    public void reserveMemory(long bytes, LongSupplier inUse) {
+        groups.memory().reserve(bytes, inUse);
     }
 
     /**

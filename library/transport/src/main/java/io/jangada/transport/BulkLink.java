@@ -6,7 +6,6 @@ import io.jangada.transport.wire.OutgoingFrame;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +24,9 @@ final class BulkLink implements Dialer.Events {
     private final TransportContext context;
     private final Dialer dialer;
     private final Backoff backoff;
-    private final long maxWaitingBytes;
 
-    /** The size of the pieces that have not been passed to a connection. */
-    private final AtomicLong waitingBytes = new AtomicLong();
+    /** The memory of the pieces that have not been passed to a connection. */
+    private final QueueMemory.Share memory;
 
     private final Queue<OutgoingFrame> waiting = new ArrayDeque<>();
     private @Nullable OutgoingConnection ready;
@@ -42,13 +40,12 @@ final class BulkLink implements Dialer.Events {
         this.dialer = new Dialer(target, ConnectionKind.BULK, context, this);
         TransportTiming timing = context.config().timing();
         this.backoff = new Backoff(timing.backoffMinNanos(), timing.backoffMaxNanos());
-        this.maxWaitingBytes = context.config().limits().maxBulkQueueBytesPerPeer();
+        this.memory = context.queueMemory().open(context.config().limits().maxBulkQueueBytesPerPeer());
     }
 
     /** Sends a piece or drops it. Thread-safe; never blocks. */
     void send(OutgoingFrame frame) {
-        if (waitingBytes.addAndGet(frame.size()) > maxWaitingBytes) {
-            waitingBytes.addAndGet(-frame.size());
+        if (!memory.tryAdd(frame)) {
             context.counters().droppedQueueFull.increment();
         } else if (!dialer.execute(() -> forward(frame))) {
             drop(frame);
@@ -72,12 +69,12 @@ final class BulkLink implements Dialer.Events {
 
     private void pass(OutgoingConnection connection, OutgoingFrame frame) {
         lastSentNanos = System.nanoTime();
-        waitingBytes.addAndGet(-frame.size());
+        memory.release(QueueMemory.bytesOf(frame));
         connection.send(frame);
     }
 
     private void drop(OutgoingFrame frame) {
-        waitingBytes.addAndGet(-frame.size());
+        memory.release(QueueMemory.bytesOf(frame));
         context.counters().droppedNotConnected.increment();
     }
 
@@ -175,6 +172,7 @@ final class BulkLink implements Dialer.Events {
         dialer.execute(() -> {
             dialer.close();
             dropWaiting();
+            memory.close();
         });
     }
 }

@@ -14,7 +14,6 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 
 /**
@@ -29,14 +28,10 @@ final class SendQueue {
     /** The maximum size of a batch with several messages. */
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** The approximate memory of a queued message in addition to its bytes. */
-    private static final int MESSAGE_COST_BYTES = 64;
-
     private final Channel channel;
     private final TransportContext context;
-    private final long maxBytes;
+    private final QueueMemory.Share memory;
     private final Queue<OutgoingFrame> queue = new MpscUnboundedAtomicArrayQueue<>(1_024);
-    private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private final WriteWatch watch = new WriteWatch();
@@ -54,7 +49,7 @@ final class SendQueue {
     SendQueue(Channel channel, TransportContext context, long maxBytes) {
         this.channel = channel;
         this.context = context;
-        this.maxBytes = maxBytes;
+        this.memory = context.queueMemory().open(maxBytes);
     }
 
     /** Sends the messages of each write as one frame from now on. Only for the thread of the connection. */
@@ -64,9 +59,7 @@ final class SendQueue {
 
     /** Queues the message, or drops and counts it. Thread-safe; never blocks. */
     void add(OutgoingFrame frame) {
-        long cost = cost(frame);
-        if (queuedBytes.addAndGet(cost) > maxBytes) {
-            queuedBytes.addAndGet(-cost);
+        if (!memory.tryAdd(frame)) {
             context.counters().droppedQueueFull.increment();
             context.receivers().notSent(frame.group(), frame.message());
             return;
@@ -156,7 +149,7 @@ final class SendQueue {
         long cost = 0;
         int capacity = 0;
         for (OutgoingFrame frame : batch) {
-            cost += cost(frame);
+            cost += QueueMemory.bytesOf(frame);
             capacity += Math.toIntExact(frame.size());
         }
         ByteBuf buffer = channel.alloc().directBuffer(capacity, capacity);
@@ -174,7 +167,7 @@ final class SendQueue {
         context.counters().sentBytes.add(bytes);
         context.counters().of(batch.get(0).message().to()).sentBytes.add(bytes);
         batch.clear();
-        queuedBytes.addAndGet(-cost);
+        memory.release(cost);
         writesOpen++;
         ChannelProgressivePromise promise = channel.newProgressivePromise();
         promise.addListener(watch);
@@ -197,7 +190,7 @@ final class SendQueue {
      * Returns whether the queue is empty and the kernel has accepted everything. Only for the thread of the connection.
      */
     boolean isDrained() {
-        return queuedBytes.get() == 0 && writesOpen == 0;
+        return memory.isEmpty() && writesOpen == 0;
     }
 
     private final class WriteWatch implements ChannelProgressiveFutureListener {
@@ -248,6 +241,7 @@ final class SendQueue {
     /** Drops and counts all messages, now and later. Only for the thread of the connection. */
     void close() {
         closed = true;
+        memory.close();
         discard();
     }
 
@@ -255,14 +249,10 @@ final class SendQueue {
         context.counters().droppedNotConnected.add(batch.size());
         batch.clear();
         for (OutgoingFrame frame = queue.poll(); frame != null; frame = queue.poll()) {
-            queuedBytes.addAndGet(-cost(frame));
+            memory.release(QueueMemory.bytesOf(frame));
             context.counters().droppedNotConnected.increment();
             context.receivers().notSent(frame.group(), frame.message());
         }
-    }
-
-    private static long cost(OutgoingFrame frame) {
-        return frame.size() + MESSAGE_COST_BYTES;
     }
 
     private static final class StalledException extends Exception {

@@ -79,6 +79,7 @@ public final class TcpTransport implements Transport {
                 new NetThreads(config.self(), config.ioThreads(), epoll),
                 new Receivers(counters, throttle),
                 counters,
+                new QueueMemory(),
                 throttle,
                 directory,
                 new AddressLookup(config.self()),
@@ -143,6 +144,19 @@ public final class TcpTransport implements Transport {
     /** Returns whether this node is connected to the peer, or tries to connect. */
     boolean hasLinkTo(NodeId peer) {
         return peers.find(peer) != null;
+    }
+
+    /**
+     * Limits the entries, commands and pieces of snapshots that wait for all connections together. Each queue can
+     * exceed this by 64 KiB and one message. By default, only the {@link TransportLimits} for each peer apply.
+     */
+    public void limitQueues(long bytes) {
+        context.queueMemory().limitTo(bytes);
+    }
+
+    /** Returns the memory of the messages that wait for all connections. */
+    public long queuedBytes() {
+        return context.queueMemory().usedBytes();
     }
 
     /** Returns the counters since the start. */

@@ -12,6 +12,7 @@ record TransportContext(
         NetThreads threads,
         Receivers receivers,
         Counters counters,
+        QueueMemory queueMemory,
         LogThrottle throttle,
         MemberDirectory directory,
         AddressLookup lookup,

@@ -10,8 +10,8 @@ package io.jangada.transport;
  * @param receivedBytes the size of these messages on the wire
  * @param droppedNotConnected messages to unknown nodes, to peers without a connection, or in the queue of a connection
  *     that ended
- * @param droppedQueueFull messages that exceeded {@link TransportLimits#maxQueueBytesPerPeer} or
- *     {@link TransportLimits#maxBulkQueueBytesPerPeer}
+ * @param droppedQueueFull messages that exceeded {@link TransportLimits#maxQueueBytesPerPeer},
+ *     {@link TransportLimits#maxBulkQueueBytesPerPeer} or {@link TcpTransport#limitQueues}
  * @param droppedTooLarge messages that exceeded {@link TransportLimits#maxFrameBytes}, or whose membership was too
  *     large to encode
  * @param droppedNoReceiver received messages for a group that has no receiver here

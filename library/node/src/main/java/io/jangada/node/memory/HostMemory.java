@@ -3,6 +3,7 @@ package io.jangada.node.memory;
 import io.jangada.api.HostStatus;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /**
  * The memory for the requests, messages and entries of all groups of a host. Thread-safe.
@@ -21,13 +22,22 @@ public final class HostMemory {
     final LongAdder rejectedRequests = new LongAdder();
     final LongAdder droppedMessages = new LongAdder();
     private volatile long limitBytes = Long.MAX_VALUE;
+    private volatile long reservedBytes;
+    private volatile LongSupplier reservedInUse = () -> 0;
 
     public void limitTo(long bytes) {
         limitBytes = bytes;
     }
 
+    /** Takes a part of the limit away from the groups. The levels apply to the rest. */
+    public void reserve(long bytes, LongSupplier inUse) {
+        reservedBytes = bytes;
+        reservedInUse = inUse;
+    }
+
     public HostStatus.Memory status() {
-        return new HostStatus.Memory(usedBytes.get(), limitBytes, rejectedRequests.sum(), droppedMessages.sum());
+        long used = usedBytes.get() + reservedInUse.getAsLong();
+        return new HostStatus.Memory(used, limitBytes, rejectedRequests.sum(), droppedMessages.sum());
     }
 
     void add(long bytes) {
@@ -35,14 +45,18 @@ public final class HostMemory {
     }
 
     boolean isTight() {
-        return usedBytes.get() > limitBytes / 4;
+        return usedBytes.get() > ofGroups() / 4;
     }
 
     long freeForRequests() {
-        return limitBytes / 4 * 3 - usedBytes.get();
+        return ofGroups() / 4 * 3 - usedBytes.get();
     }
 
     long freeForMessages() {
-        return limitBytes - usedBytes.get();
+        return ofGroups() - usedBytes.get();
+    }
+
+    private long ofGroups() {
+        return limitBytes - reservedBytes;
     }
 }

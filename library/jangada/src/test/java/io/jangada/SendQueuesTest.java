@@ -1,0 +1,127 @@
+package io.jangada;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.transport.TcpTransport;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The memory limit of a host covers the messages that wait for other hosts. */
+@Timeout(120)
+class SendQueuesTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final int COMMAND_BYTES = 64 << 10;
+    private static final long MEMORY_BYTES = 2 << 20;
+    private static final int GROUPS = 5;
+    private static final int COMMANDS = 40;
+
+    private final List<String> addresses = FreeAddresses.take(2);
+    private final List<TcpTransport> transports = new ArrayList<>();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private final RaftHost leaders = host(1);
+    private final RaftHost learners = host(2);
+
+    SendQueuesTest() throws IOException {}
+
+    @AfterEach
+    void stop() {
+        released.complete(true);
+        leaders.close();
+        learners.close();
+    }
+
+    private RaftHost host(int id) throws IOException {
+        return RaftHost.builder()
+                .self(NodeId.of(id), addresses.get(id - 1))
+                .inMemory()
+                .limits(Limits.DEFAULT.withMaxCommandBytes(COMMAND_BYTES).withMaxAppendBytes(COMMAND_BYTES))
+                .memoryLimit(MEMORY_BYTES)
+                .transport(config -> {
+                    TcpTransport transport = TcpTransport.start(config.withIoThreads(1));
+                    transports.add(transport);
+                    return transport;
+                })
+                .start();
+    }
+
+    private static Jangada<String> group(RaftHost host, int id) {
+        return host.group(new GroupId(id), new Lines())
+                .requestTimeout(LONG)
+                .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(0));
+    }
+
+    private RaftNode<String> addLearner(RaftNode<String> leader, int id) throws IOException {
+        RaftNode<String> learner = group(learners, id).join().start();
+        MembershipStep step = new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.at(addresses.get(1)));
+        leader.changeMembership(MembershipChange.of(step), LONG).join();
+        return learner;
+    }
+
+    private static void fill(RaftNode<String> leader) {
+        byte[] command = "x".repeat(COMMAND_BYTES - 1).getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < COMMANDS; i++) {
+            leader.propose(command).join();
+        }
+    }
+
+    @Test
+    void aBlockedConnectionHoldsOnlyItsShareAndItsGroupsCatchUp() throws Exception {
+        List<RaftNode<String>> leading = new ArrayList<>();
+        List<RaftNode<String>> learning = new ArrayList<>();
+        for (int id = 1; id <= GROUPS; id++) {
+            leading.add(group(leaders, id).start());
+            learning.add(addLearner(leading.get(id - 1), id));
+            learning.get(id - 1).readBarrier().join();
+        }
+        TcpTransport transport = transports.get(0);
+        CountDownLatch blocked = new CountDownLatch(1);
+        transport.executor().execute(() -> {
+            blocked.countDown();
+            released.join();
+        });
+        blocked.await();
+
+        leading.forEach(SendQueuesTest::fill);
+
+        long queued = transport.queuedBytes();
+        assertThat(queued).isBetween((long) COMMAND_BYTES, MEMORY_BYTES / 4);
+        assertThat(leaders.status().memory().usedBytes()).isBetween(queued, MEMORY_BYTES);
+        assertThat(leaders.status().memory().limitBytes()).isEqualTo(MEMORY_BYTES);
+        released.complete(true);
+        learning.forEach(learner -> learner.readBarrier().join());
+    }
+
+    @Test
+    void snapshotsArriveAlthoughOnePieceExceedsTheShare() throws IOException {
+        List<RaftNode<String>> leading = new ArrayList<>();
+        for (int id = 1; id <= GROUPS; id++) {
+            leading.add(group(leaders, id).start());
+            fill(leading.get(id - 1));
+            leading.get(id - 1).takeSnapshot().join();
+        }
+        List<RaftNode<String>> learning = new ArrayList<>();
+        for (int id = 1; id <= GROUPS; id++) {
+            learning.add(addLearner(leading.get(id - 1), id));
+        }
+        for (RaftNode<String> learner : learning) {
+            learner.readBarrier().join();
+            assertThat(learner.propose(new byte[1]).join()).isEqualTo(String.valueOf(COMMANDS + 1));
+        }
+    }
+}
