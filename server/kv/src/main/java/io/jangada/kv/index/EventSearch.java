@@ -48,6 +48,11 @@ public final class EventSearch {
         }
     }
 
+    /** Returns whether a range has more than this many events from a moment on. It visits no further events. */
+    public static boolean hasMoreThan(Index index, KeyRange range, Moment from, int events) {
+        return inTree(index, range, from, events) == null;
+    }
+
     /** Returns all events of the range from a moment on; null if there are more than {@code maxRows}. */
     private static @Nullable List<Row> inTree(Index index, KeyRange range, Moment from, long maxRows) {
         List<Row> all = new ArrayList<>();

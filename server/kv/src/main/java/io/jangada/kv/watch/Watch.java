@@ -258,11 +258,22 @@ public final class Watch implements AutoCloseable {
     /** Returns whether this watch lags so far that the next poll may have to wait for the disk. */
     public boolean readsStore() {
         try (View view = watches.state()) {
-            RowLog log = view.index().log();
-            long recent = log.end() - RECENT_EVENTS;
-            return recent > log.start()
-                    && skipToNextEvent(view) <= log.get(recent).mod();
+            long old = lastOldRevision(view);
+            return nextRevision() <= old && (lagsFar(view) || skipToNextEvent(view) <= old);
         }
+    }
+
+    /** Returns the last revision with events that are not recent; 0 if there is none. */
+    private static long lastOldRevision(View view) {
+        RowLog log = view.index().log();
+        long recent = log.end() - RECENT_EVENTS;
+        return recent > log.start() ? log.get(recent).mod() : 0;
+    }
+
+    /** Returns whether so many events wait that the search for the first one can take long. */
+    private synchronized boolean lagsFar(View view) {
+        return next.revision() <= lastOldRevision(view)
+                && EventSearch.hasMoreThan(view.index(), subscribers.range(), next, RECENT_EVENTS);
     }
 
     /**
@@ -271,7 +282,7 @@ public final class Watch implements AutoCloseable {
      */
     public long completeUntil() {
         try (View view = watches.stateIfOpen()) {
-            return view != null && skipToNextEvent(view) == Long.MAX_VALUE && isIdleAfter(view)
+            return view != null && !lagsFar(view) && skipToNextEvent(view) == Long.MAX_VALUE && isIdleAfter(view)
                     ? view.meta().revision()
                     : 0;
         }

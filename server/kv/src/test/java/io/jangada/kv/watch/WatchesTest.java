@@ -256,6 +256,20 @@ class WatchesTest {
         assertThat(slow.completeUntil()).isEqualTo(201);
     }
 
+    /** A server calls these methods on an event loop. The search would move the watch past the other key. */
+    @Test
+    void questionsToAWatchThatLagsFarSearchNoHistory() {
+        Watch slow = watch("a", 0);
+        for (int i = 0; i < 6_000; i++) {
+            apply(put(i < 3_000 ? "b" : "a", 1));
+        }
+        assertThat(slow.readsStore()).isTrue();
+        assertThat(slow.completeUntil()).isZero();
+        assertThat(slow.nextRevision()).isEqualTo(2);
+        assertThat(all(slow)).isEqualTo(range(3_002, 6_001));
+        assertThat(slow.readsStore()).isFalse();
+    }
+
     /** The changes before the slow watch's first one in memory are compacted, but none of them was in its range. */
     @Test
     void aSlowWatchOfARangeThatWasQuietSurvivesCompactions() {
