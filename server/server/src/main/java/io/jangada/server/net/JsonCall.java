@@ -62,6 +62,9 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     /** The reason why the rest of the body is discarded. Many clients read no response before they have sent it. */
     private @Nullable Status rejection;
 
+    /** Ends the charge for the unprinted messages. */
+    private CompletableFuture<?> allPrinted = CompletableFuture.completedFuture(null);
+
     /** The status that follows the unprinted messages; null until the service ends the call. */
     private @Nullable Status lastStatus;
 
@@ -169,6 +172,8 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
         }
         unprinted.add(message);
         if (unprinted.size() == 1) {
+            allPrinted = new CompletableFuture<>();
+            charge().keepWorkUntil(allPrinted);
             printNext();
         }
     }
@@ -181,8 +186,8 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
 
     private void printNext() {
         Supplier<A> message = unprinted.element();
-        charge().keepWorkUntil(CompletableFuture.supplyAsync(() -> print(message.get()), PRINTERS)
-                .whenCompleteAsync(this::printed, eventLoop()));
+        CompletableFuture.supplyAsync(() -> print(message.get()), PRINTERS)
+                .whenCompleteAsync(this::printed, eventLoop());
     }
 
     /** Thread-safe. */
@@ -227,9 +232,13 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
             write(200, json);
             unprinted.remove();
         }
-        if (!unprinted.isEmpty()) {
+        if (!unprinted.isEmpty() && !isCancelled()) {
             printNext();
-        } else if (lastStatus != null) {
+            return;
+        }
+        unprinted.clear();
+        allPrinted.complete(null);
+        if (lastStatus != null) {
             endResponse(lastStatus);
         } else {
             writable();

@@ -27,6 +27,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         for (int i = 0; i < count; i++) {
             if (bytes.getByte(bytes.readerIndex() + i) != HTTP2[i]) {
                 context.pipeline().addAfter(context.name(), "session", new Http1Session(connection));
+                context.pipeline().addAfter(context.name(), "pace", new PacedWrites());
                 context.pipeline().replace(this, "codec", Http1Session.codec());
                 return;
             }

@@ -110,6 +110,14 @@ class SlowReadersTest {
         assertThat(budget.refusals(Limit.RESPONSE_TIME)).isOne();
     }
 
+    /** The channel copies and encrypts all its bytes in one task of the event loop. */
+    @Test
+    void theChannelGetsALargeResponseInParts() throws Exception {
+        Channel channel = get("/ten-minutes", "close");
+        assertThat(channel.bytesBeforeWritable()).isLessThan(2 << 20);
+        assertThat(socket.getInputStream().readAllBytes().length).isGreaterThan(BODY_BYTES);
+    }
+
     /** TLS reports such a read for a record without content. With TLS, each flush adds to the unsent writes. */
     @Test
     void aReadWithoutBytesCausesNoFlush() throws Exception {
