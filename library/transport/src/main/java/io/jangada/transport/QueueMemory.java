@@ -1,7 +1,6 @@
 package io.jangada.transport;
 
 import io.jangada.core.message.AppendRequest;
-import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
@@ -14,9 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The memory of the messages that wait for all connections of a transport. Thread-safe.
  *
- * <p>A queue gets entries, commands and pieces of snapshots only while it holds less than is free, so stalled peers
- * leave memory for the others. Only the limit of its own queue drops any other message, because lost heartbeats would
- * cause elections.
+ * <p>A queue gets entries and pieces of snapshots only while it holds less than is free, so stalled peers leave memory
+ * for the others. Only the limit of its own queue drops any other message: lost heartbeats would cause elections, and a
+ * forwarded command counts for its group until it has an outcome.
  */
 final class QueueMemory {
     /** A queue that holds less always gets another message, so each peer makes progress. */
@@ -54,9 +53,7 @@ final class QueueMemory {
 
     private static boolean hasData(OutgoingFrame frame) {
         Message message = ReplicaMessage.unwrap(frame.message());
-        // The heartbeat of a host is a forwarded command without a term.
         return (message instanceof AppendRequest append && !append.entries().isEmpty())
-                || (message instanceof ForwardRequest && message.term() != 0)
                 || message instanceof RepairResponse
                 || message instanceof SnapshotRequest;
     }

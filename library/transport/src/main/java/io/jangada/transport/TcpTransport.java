@@ -147,8 +147,8 @@ public final class TcpTransport implements Transport {
     }
 
     /**
-     * Limits the entries, commands and pieces of snapshots that wait for all connections together. Each queue can
-     * exceed this by 64 KiB and one message. By default, only the {@link TransportLimits} for each peer apply.
+     * Limits the entries and pieces of snapshots that wait for all connections together. Each queue can exceed this by
+     * 64 KiB and one message. By default, only the {@link TransportLimits} for each peer apply.
      */
     public void limitQueues(long bytes) {
         context.queueMemory().limitTo(bytes);

@@ -59,10 +59,10 @@ class QueueMemoryTest {
     }
 
     @Test
-    void aFullQueueStillTakesHeartbeats() {
+    void aFullQueueStillTakesHeartbeatsAndForwardedCommands() {
         QueueMemory.Share share = stalled();
         assertThat(share.tryAdd(frame(new ForwardRequest(N1, N2, 1, 7, COMMAND))))
-                .isFalse();
+                .isTrue();
         assertThat(share.tryAdd(frame(new HostHeartbeat(N1, N2, 1, 1, null)))).isTrue();
         assertThat(share.tryAdd(frame(new AppendRequest(N1, N2, 1, 0, 0, List.of(), 0))))
                 .isTrue();
