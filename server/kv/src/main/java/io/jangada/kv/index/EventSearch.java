@@ -48,7 +48,10 @@ public final class EventSearch {
         }
     }
 
-    /** Returns whether a range has more than this many events from a moment on. It visits no further events. */
+    /**
+     * Returns whether a range has more than this many events from a moment on. It visits no further events, except the
+     * earlier ones of the moment's revision.
+     */
     public static boolean hasMoreThan(Index index, KeyRange range, Moment from, int events) {
         return inTree(index, range, from, events) == null;
     }

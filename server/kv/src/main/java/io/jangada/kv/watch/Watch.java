@@ -270,10 +270,11 @@ public final class Watch implements AutoCloseable {
         return recent > log.start() ? log.get(recent).mod() : 0;
     }
 
-    /** Returns whether so many events wait that the search for the first one can take long. */
+    /** Returns true only if an event waits that is not recent. Otherwise, the search for the next event is short. */
     private synchronized boolean lagsFar(View view) {
+        // Inside a revision, the count would visit all its delivered keys again for each part.
         return next.revision() <= lastOldRevision(view)
-                && EventSearch.hasMoreThan(view.index(), subscribers.range(), next, RECENT_EVENTS);
+                && (next.sub() != 0 || EventSearch.hasMoreThan(view.index(), subscribers.range(), next, RECENT_EVENTS));
     }
 
     /**
