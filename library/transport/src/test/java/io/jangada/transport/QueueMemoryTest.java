@@ -55,7 +55,7 @@ class QueueMemoryTest {
         for (int peer = 0; peer < 100; peer++) {
             stalled();
         }
-        assertThat(memory.usedBytes()).isLessThan(LIMIT_BYTES + 100 * ((64 << 10) + COMMAND.length));
+        assertThat(memory.usedBytes()).isLessThan(LIMIT_BYTES + 100L * ((64 << 10) + COMMAND.length));
     }
 
     @Test
