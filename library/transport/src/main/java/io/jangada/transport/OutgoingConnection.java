@@ -55,7 +55,6 @@ final class OutgoingConnection extends ByteToMessageDecoder {
     private Refusal refusal = Refusal.NONE;
     private boolean ending;
     private long peerIncarnation;
-    /** The group identities of the peer; null if its version does not know them. */
     private Announcement announcement = Announcement.NONE;
 
     private String end = "closed by the peer";
@@ -73,10 +72,12 @@ final class OutgoingConnection extends ByteToMessageDecoder {
         if (sendQueue == null) {
             throw new IllegalStateException("message for node " + peer + " was sent before its connection was ready");
         }
-        if (frame.needsBatch() && !announcement.features().contains(PeerFeature.REPLICAS)) {
+        if (announcement.extensible()) {
+            sendQueue.add(frame);
+        } else if (frame.namesReplicas() && !announcement.features().contains(PeerFeature.REPLICAS)) {
             dropForOlderPeer(frame);
         } else {
-            sendQueue.add(frame);
+            sendQueue.add(OutgoingFrame.of(frame.group(), frame.message()));
         }
     }
 

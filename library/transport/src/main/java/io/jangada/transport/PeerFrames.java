@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.wire.FrameDecoder;
@@ -47,7 +48,7 @@ public final class PeerFrames {
             if (FrameLayout.sizeOf(source.getInt(0), Integer.MAX_VALUE) != frame.length) {
                 throw new IOException("a frame of " + frame.length + " bytes has another length in its length field");
             }
-            return new FrameDecoder(from, to).decode(source).message();
+            return ExtensionCodec.encode(new FrameDecoder(from, to).decode(source).message());
         } catch (MalformedFrameException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package io.jangada.transport;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
@@ -51,7 +52,7 @@ final class Receivers {
             return;
         }
         try {
-            receiver.receive(frame.message());
+            receiver.receive(ReadsExtensions.formFor(receiver, frame.message()));
         } catch (RuntimeException e) {
             failed(receiver, "message " + frame.message(), e);
         }
@@ -101,7 +102,7 @@ final class Receivers {
             return;
         }
         try {
-            receiver.notSent(message);
+            receiver.notSent(ReadsExtensions.formFor(receiver, message));
         } catch (RuntimeException e) {
             failed(receiver, "dropped message " + message, e);
         }

@@ -3,6 +3,7 @@ package io.jangada.transport;
 import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.api.RaftNode;
+import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.HeartbeatRequest;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #members} changes the peers. Nodes that are not members are also answered while they are active. The bytes
  * are described in {@code docs/internals/formats/wire.md}. Thread-safe.
  */
-public final class TcpTransport implements Transport {
+public final class TcpTransport implements Transport, ReadsExtensions {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
 
     private final TransportContext context;
@@ -211,7 +212,7 @@ public final class TcpTransport implements Transport {
         }
         OutgoingFrame frame;
         try {
-            frame = OutgoingFrame.of(group, message);
+            frame = OutgoingFrame.extensible(group, message);
         } catch (IllegalArgumentException e) {
             dropUnencodable(group, message, e);
             return;

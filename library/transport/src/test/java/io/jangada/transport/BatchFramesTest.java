@@ -5,7 +5,9 @@ import static io.jangada.transport.Net.N2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.RemovalQuery;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.transport.wire.Frame;
@@ -26,8 +28,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The waiting messages of all groups travel in one frame, if the peer has announced that it reads such frames. */
 @Timeout(120)
 class BatchFramesTest {
-    private static final String CURRENT = "groups witnesses restores batches replicas";
-    private static final String RELEASED = "groups witnesses";
+    private static final String CURRENT = "groups witnesses restores batches replicas extensible";
+    private static final String RELEASE_0_3 = "groups witnesses restores batches replicas";
+    private static final String RELEASE_0_2 = "groups witnesses";
     private static final Message MESSAGE = new TimeoutNow(N1, N2, 7);
     private static final int MAX_FRAME_BYTES = TransportLimits.DEFAULT.maxFrameBytes();
 
@@ -82,6 +85,34 @@ class BatchFramesTest {
     }
 
     @Test
+    void onlyOlderPeersGetTheBaseFormOfAnExtensionMessage() throws Exception {
+        Message query = new RemovalQuery(N1, N2);
+        List<Frame> sent = List.of(new Frame(1, query), new Frame(2, MESSAGE));
+        List<Frame> base = List.of(new Frame(1, ExtensionCodec.encode(query)), new Frame(2, MESSAGE));
+
+        assertThat(exchange(CURRENT, MAX_FRAME_BYTES, sent, 2)).containsExactly(sent);
+        assertThat(exchange(RELEASE_0_3, MAX_FRAME_BYTES, sent, 2)).containsExactly(base);
+        assertThat(exchange(RELEASE_0_2, MAX_FRAME_BYTES, sent, 2))
+                .containsExactly(base.subList(0, 1), base.subList(1, 2));
+    }
+
+    @Test
+    void theReceiverOfAUserGetsOnlyBaseMessages() throws Exception {
+        Message query = new RemovalQuery(N1, N2);
+        Recorder sender = new Recorder();
+        Recorder receiver = new Recorder();
+        try (TcpTransport two = TcpTransport.start(Net.config(N2, Map.of()));
+                TcpTransport one = TcpTransport.start(Net.config(N1, Map.of(N2, two.localAddress())))) {
+            two.register(GroupId.FIRST, receiver);
+            one.register(GroupId.FIRST, sender);
+            assertThat(sender.nextConnected()).isEqualTo(N2);
+            one.send(GroupId.FIRST, query);
+
+            assertThat(receiver.nextMessage()).isEqualTo(ExtensionCodec.encode(query));
+        }
+    }
+
+    @Test
     void noBatchExceedsTheLimitForFrames() throws Exception {
         List<List<Frame>> frames = exchange(CURRENT, 4_096, ofGroups(1_000), 1_000);
 
@@ -89,11 +120,11 @@ class BatchFramesTest {
     }
 
     @Test
-    void aReleasedPeerGetsSingleFramesAndNoMessageOfAReturnedReplica() throws Exception {
+    void aPeerWithoutBatchesGetsSingleFramesAndNoMessageOfAReturnedReplica() throws Exception {
         List<Frame> sent = new ArrayList<>(ofGroups(2));
         sent.add(1, new Frame(9, new ReplicaMessage(MESSAGE, 1, 0)));
 
-        assertThat(exchange(RELEASED, MAX_FRAME_BYTES, sent, 2))
+        assertThat(exchange(RELEASE_0_2, MAX_FRAME_BYTES, sent, 2))
                 .containsExactly(List.of(new Frame(1, MESSAGE)), List.of(new Frame(2, MESSAGE)));
         assertThat(log.await("group 9 sends nothing to node 2")).contains("Upgrade it");
     }

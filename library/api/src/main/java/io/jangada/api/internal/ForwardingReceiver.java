@@ -7,7 +7,7 @@ import io.jangada.core.model.PeerFeature;
 import java.util.Set;
 
 /** A receiver that handles the messages itself, and passes all other calls to another receiver. */
-public abstract class ForwardingReceiver implements MessageReceiver {
+public abstract class ForwardingReceiver implements MessageReceiver, ReadsExtensions {
     private final MessageReceiver receiver;
 
     protected ForwardingReceiver(MessageReceiver receiver) {
@@ -51,6 +51,6 @@ public abstract class ForwardingReceiver implements MessageReceiver {
 
     @Override
     public void notSent(Message message) {
-        receiver.notSent(message);
+        receiver.notSent(ReadsExtensions.formFor(receiver, message));
     }
 }

@@ -1,14 +1,11 @@
 package io.jangada.core.message;
 
 /**
- * A message without a frame type of its own. Between nodes it travels as one of the twenty <i>base messages</i>, the
- * other subtypes of {@link Message}, so that all released versions and all transports can carry it.
+ * A message that is newer than the twenty <i>base messages</i>, the other subtypes of {@link Message}. Over TCP it has
+ * its own type.
  *
- * <p>Only {@link ExtensionCodec} knows which base message that is. A node converts at its transport, in both
- * directions, so a transport never receives an extension message. {@link ReplicaMessage} describes its own rule.
- *
- * <p>To add one: write a record, permit it here, and add it to {@link ExtensionCodec} and {@link MessageText}. Choose a
- * base message that released nodes ignore or reject.
+ * <p>Custom transports and peers before release 0.4.0 know only the base messages. They get the <i>base form</i> of an
+ * extension message, which only {@link ExtensionCodec} defines. {@link ReplicaMessage} describes its own rule.
  */
 public sealed interface ExtensionMessage extends Message
         permits RemovalQuery,

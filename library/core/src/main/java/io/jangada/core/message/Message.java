@@ -5,7 +5,7 @@ import io.jangada.core.model.NodeId;
 /**
  * A message from one node to another. Messages may be lost, delayed, duplicated and reordered without harm to safety.
  *
- * <p>A transport sees only the twenty base messages, which each have a method in {@link MessageHandler}. An
+ * <p>A custom transport sees only the twenty base messages, which each have a method in {@link MessageHandler}. An
  * {@link ExtensionMessage} is converted to one of them before it is sent.
  */
 public sealed interface Message

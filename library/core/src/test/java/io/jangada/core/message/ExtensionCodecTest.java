@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The base messages here are part of the wire format. The bytes of the heartbeats are from commit 0cdd3750. */
+/** The base messages here are part of the wire format. The bytes of the heartbeats are from release 0.2.0. */
 class ExtensionCodecTest {
     private static final NodeId A = NodeId.of(0x11);
     private static final NodeId B = NodeId.of(0x22);

@@ -1,10 +1,8 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
-import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
-import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.TimeoutNow;
@@ -55,7 +53,7 @@ final class GroupLeadership {
     private record Tenure(long term, long restsUntilNanos) {}
 
     private final GroupId group;
-    private final Transport transport;
+    private final GroupTransport transport;
     private final HostHeartbeats heartbeats;
     private final GroupContacts contacts;
     private final long timeoutNanos;
@@ -68,7 +66,7 @@ final class GroupLeadership {
     /** The term that this node wins if the latest transfer of a user succeeds. */
     private volatile long requestedTerm;
 
-    GroupLeadership(GroupId group, Transport transport, HostHeartbeats heartbeats, GroupContacts contacts) {
+    GroupLeadership(GroupId group, GroupTransport transport, HostHeartbeats heartbeats, GroupContacts contacts) {
         this.group = group;
         this.transport = transport;
         this.heartbeats = heartbeats;
@@ -153,7 +151,7 @@ final class GroupLeadership {
         boolean ready = allows(move, status)
                 && raft.progress(nowNanos).stream().anyMatch(peer -> isReadyTarget(peer, move, status));
         if (ready) {
-            transport.send(group, ExtensionCodec.encode(new TransferNotice(status.self(), move.target)));
+            transport.send(group, new TransferNotice(status.self(), move.target));
             ofNode.event(new Event.Transfer(NO_REQUEST, move.target, timeoutNanos));
         } else {
             move.declined = true;

@@ -2,6 +2,7 @@ package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.ForwardingReceiver;
+import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
@@ -22,7 +23,7 @@ import java.util.function.LongSupplier;
  * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
  * same id.
  */
-public final class GroupTransport implements Transport {
+public final class GroupTransport implements Transport, ReadsExtensions {
     private final GroupId id;
     private final Transport transport;
     private final HostedGroups groups;
@@ -37,7 +38,7 @@ public final class GroupTransport implements Transport {
         this.groups = groups;
         this.members = members;
         this.contacts = new GroupContacts(id, groups, heartbeats);
-        this.leadership = new GroupLeadership(id, transport, heartbeats, contacts);
+        this.leadership = new GroupLeadership(id, this, heartbeats, contacts);
     }
 
     public HostMemory memory() {
@@ -72,7 +73,7 @@ public final class GroupTransport implements Transport {
                 // A node that is about to found the group must get an answer, especially if it is not a member.
                 if (content instanceof FoundingQuery || contacts.accepts(message.from())) {
                     leadership.observe(content);
-                    receiver.receive(message);
+                    receiver.receive(ReadsExtensions.formFor(receiver, message));
                 }
             }
         });
@@ -80,7 +81,7 @@ public final class GroupTransport implements Transport {
 
     @Override
     public void send(GroupId group, Message message) {
-        transport.send(id, message);
+        transport.send(id, ReadsExtensions.formFor(transport, message));
     }
 
     @Override

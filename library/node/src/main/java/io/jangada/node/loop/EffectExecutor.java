@@ -3,9 +3,9 @@ package io.jangada.node.loop;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
-import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
@@ -69,13 +69,13 @@ public final class EffectExecutor<R> {
         this.passedToApplier = startIndex;
     }
 
-    /** Passes a message to the transport, which gets only base messages. The protocol tolerates duplicates. */
+    /** Passes a message to the transport. The protocol tolerates duplicates. */
     void send(Message message) {
         transmit(raft.address(message));
     }
 
     private void transmit(Message message) {
-        transport.send(group, ExtensionCodec.encode(message));
+        transport.send(group, ReadsExtensions.formFor(transport, message));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.jangada.node.loop;
 
+import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.Message;
@@ -10,8 +11,8 @@ import io.jangada.core.step.Event;
 import io.jangada.node.request.Inbox;
 import java.util.Set;
 
-/** Passes the calls of the transport to the inbox of a node, and decodes extension messages. */
-public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageReceiver {
+/** Passes the calls of the transport to the inbox of a node, and decodes the base forms of extension messages. */
+public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageReceiver, ReadsExtensions {
     @Override
     public void receive(Message message) {
         exit.heard(message.from());

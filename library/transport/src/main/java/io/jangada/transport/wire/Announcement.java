@@ -15,14 +15,16 @@ import java.util.stream.Collectors;
  * The features and groups of a node, which it announces when it accepts a connection.
  *
  * <p>They are encoded in the text of the {@link GreetingAnswer}, for example {@code groups witnesses restores 1=7f3a}.
- * Commit cb6540c sends no text there and ignores it. Only this class knows the words.
+ * Release 0.1.0 sends no text there and ignores it. Only this class knows the words.
  *
+ * @param extensible whether the node reads extensible frames. Only the transport needs that fact
  * @param identities the committed identity of each group that has one
  */
-public record Announcement(Set<PeerFeature> features, Map<GroupId, Long> identities) {
+public record Announcement(Set<PeerFeature> features, boolean extensible, Map<GroupId, Long> identities) {
     /** The announcement of a node that sends no text. */
-    public static final Announcement NONE = new Announcement(Set.of(), Map.of());
+    public static final Announcement NONE = new Announcement(Set.of(), false, Map.of());
 
+    private static final String EXTENSIBLE = "extensible";
     private static final Pattern GROUP = Pattern.compile(" ([0-9a-f]{1,16})=([0-9a-f]{1,16})");
 
     public Announcement {
@@ -32,7 +34,7 @@ public record Announcement(Set<PeerFeature> features, Map<GroupId, Long> identit
 
     /** Returns an announcement with all features. */
     public static Announcement ofThisVersion(Map<GroupId, Long> identities) {
-        return new Announcement(Set.of(PeerFeature.values()), identities);
+        return new Announcement(Set.of(PeerFeature.values()), true, identities);
     }
 
     private static String wordOf(PeerFeature feature) {
@@ -47,9 +49,12 @@ public record Announcement(Set<PeerFeature> features, Map<GroupId, Long> identit
 
     /** Returns the text with as many groups as fit into an answer. */
     String toText() {
-        // Commit 0cdd3750 compares the start of the text, so the words keep the order of the constants.
+        // Release 0.2.0 compares the start of the text, so the words keep the order of the constants.
         StringBuilder text = new StringBuilder(
                 features.stream().sorted().map(Announcement::wordOf).collect(Collectors.joining(" ")));
+        if (extensible) {
+            text.append(' ').append(EXTENSIBLE);
+        }
         identities.entrySet().stream()
                 .map(group -> " " + Long.toHexString(group.getKey().value()) + "=" + Long.toHexString(group.getValue()))
                 .sorted()
@@ -71,6 +76,6 @@ public record Announcement(Set<PeerFeature> features, Map<GroupId, Long> identit
                     new GroupId(Long.parseUnsignedLong(groups.group(1), 16)),
                     Long.parseUnsignedLong(groups.group(2), 16));
         }
-        return new Announcement(features, identities);
+        return new Announcement(features, words.contains(EXTENSIBLE), identities);
     }
 }

@@ -10,20 +10,28 @@ import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
+import io.jangada.core.message.FoundingQuery;
+import io.jangada.core.message.FoundingReport;
+import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.message.RemovalQuery;
+import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
+import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.message.TimeoutNow;
+import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.ChangeRefusal;
@@ -37,7 +45,9 @@ import io.jangada.core.model.SnapshotMeta;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,37 +96,37 @@ public final class FrameDecoder {
                     "frame of version " + version + " on a connection of version " + Protocol.VERSION);
         }
         int code = source.get(start + FrameLayout.TYPE_AT) & 0xff;
-        if (code == FrameLayout.BATCH_TYPE) {
+        if (code == FrameLayout.BATCH_TYPE || code == FrameLayout.EXTENSIBLE_TYPE) {
             requireNode("from", source.getLong(start + FrameLayout.BATCH_FROM_AT), from);
             requireNode("to", source.getLong(start + FrameLayout.BATCH_TO_AT), to);
             int first = start + FrameLayout.BATCH_PARTS_AT;
             ByteBuffer parts = source.slice(first, end - first);
             while (parts.hasRemaining()) {
-                messages.add(part(parts));
+                decodePart(parts, code == FrameLayout.EXTENSIBLE_TYPE, messages);
             }
             return;
         }
-        MessageType type = MessageType.ofCode(code);
+        MessageType type = MessageType.ofBaseCode(code);
         requireNode("from", source.getLong(start + FrameLayout.FROM_AT), from);
         requireNode("to", source.getLong(start + FrameLayout.TO_AT), to);
         long group = source.getLong(start + FrameLayout.GROUP_AT);
         long term = position("term", source.getLong(start + FrameLayout.TERM_AT));
         ByteBuffer body = source.slice(start + FrameLayout.BODY_AT, end - start - FrameLayout.BODY_AT);
-        messages.add(new Frame(group, wholeMessage(type, term, body)));
+        messages.add(new Frame(group, wholeMessage(type, term, body, false)));
     }
 
-    /** Decodes the next message of a batch. */
-    private Frame part(ByteBuffer parts) throws MalformedFrameException {
-        int code = parts.get(parts.position()) & 0xff;
-        boolean hasReplicas = (code & FrameLayout.HAS_REPLICAS) != 0;
+    /** Adds the next message of a batch to the list, or skips it if it belongs to a later version. */
+    private void decodePart(ByteBuffer parts, boolean extensible, List<Frame> messages) throws MalformedFrameException {
+        boolean hasReplicas = (parts.get(parts.position()) & FrameLayout.HAS_REPLICAS) != 0;
         int left = parts.remaining() - FrameLayout.PART_HEADER_BYTES - (hasReplicas ? FrameLayout.REPLICAS_BYTES : 0);
         if (left < 0) {
             throw new MalformedFrameException("batch with " + parts.remaining() + " bytes after its last message");
         }
-        MessageType type = MessageType.ofCode(parts.get() & 0xff & ~FrameLayout.HAS_REPLICAS);
+        int code = parts.get() & 0xff & ~FrameLayout.HAS_REPLICAS;
+        MessageType type = extensible ? MessageType.find(code) : MessageType.ofBaseCode(code);
         int length = parts.getInt();
         if (length < 0 || length > left) {
-            throw new MalformedFrameException(type + " in a batch that claims a length of "
+            throw new MalformedFrameException("message of type " + code + " in a batch that claims a length of "
                     + Integer.toUnsignedString(length) + " bytes where " + left + " are left");
         }
         long group = parts.getLong();
@@ -124,20 +134,23 @@ public final class FrameDecoder {
         long sender = hasReplicas ? parts.getLong() : 0;
         long receiver = hasReplicas ? parts.getLong() : 0;
         int end = parts.limit();
-        Message message = wholeMessage(type, term, parts.limit(parts.position() + length));
-        parts.limit(end);
-        return new Frame(group, hasReplicas ? new ReplicaMessage(message, sender, receiver) : message);
+        int next = parts.position() + length;
+        if (type != null) {
+            Message message = wholeMessage(type, term, parts.limit(next), extensible);
+            messages.add(new Frame(group, hasReplicas ? new ReplicaMessage(message, sender, receiver) : message));
+        }
+        parts.limit(end).position(next);
     }
 
     /** Decodes a message whose body ends at the limit of the buffer. */
-    private Message wholeMessage(MessageType type, long term, ByteBuffer body) throws MalformedFrameException {
-        int variable = body.remaining() - type.fixedBytes();
-        if (variable < 0 || (variable > 0 && !type.varies())) {
-            throw new MalformedFrameException(type + " with a body of " + body.remaining() + " bytes; it has "
-                    + (type.varies() ? "at least " : "") + type.fixedBytes());
+    private Message wholeMessage(MessageType type, long term, ByteBuffer body, boolean extensible)
+            throws MalformedFrameException {
+        if (body.remaining() < type.fixedBytes()) {
+            throw new MalformedFrameException(
+                    type + " with a body of " + body.remaining() + " bytes; it has at least " + type.fixedBytes());
         }
         Message message = message(type, term, body);
-        if (body.hasRemaining()) {
+        if (body.hasRemaining() && !extensible) {
             throw new MalformedFrameException(type + " with " + body.remaining() + " bytes after its end");
         }
         return message;
@@ -166,7 +179,40 @@ public final class FrameDecoder {
             case REPAIR_REQUEST ->
                 new RepairRequest(from, to, term, logPosition(body), index(body), logPosition(body), logPosition(body));
             case REPAIR_RESPONSE -> repairResponse(term, body);
+            case REMOVAL_QUERY -> new RemovalQuery(from, to);
+            case REMOVAL_REPORT ->
+                new RemovalReport(from, to, term, index(body), constant("source", RemovalReport.Source.values(), body));
+            case FOUNDING_QUERY -> new FoundingQuery(from, to);
+            case FOUNDING_REPORT ->
+                new FoundingReport(from, to, constant("finding", FoundingReport.Finding.values(), body));
+            case REPLICA_NOTICE -> new ReplicaNotice(from, to);
+            case TRANSFER_NOTICE -> new TransferNotice(from, to);
+            case HOST_HEARTBEAT -> hostHeartbeat(body);
         };
+    }
+
+    private HostHeartbeat hostHeartbeat(ByteBuffer body) throws MalformedFrameException {
+        long version = body.getLong();
+        long acknowledged = body.getLong();
+        boolean hasTable = flag(body);
+        int count = body.getInt();
+        if (count < 0 || count > body.remaining() / MessageType.GROUP_ROW_BYTES) {
+            throw new MalformedFrameException("heartbeat with " + Integer.toUnsignedString(count) + " rows in "
+                    + body.remaining() + " bytes; a row has " + MessageType.GROUP_ROW_BYTES);
+        }
+        Map<Long, GroupRow> table = new HashMap<>();
+        for (int i = 0; i < count; i++) {
+            table.put(body.getLong(), new GroupRow(body.getLong(), flag(body), term(body), new NodeId(body.getLong())));
+        }
+        return new HostHeartbeat(from, to, version, acknowledged, hasTable ? table : null);
+    }
+
+    private static <T> T constant(String what, T[] constants, ByteBuffer body) throws MalformedFrameException {
+        int code = body.get() & 0xff;
+        if (code >= constants.length) {
+            throw new MalformedFrameException(what + " with value " + code + "; it is less than " + constants.length);
+        }
+        return constants[code];
     }
 
     private AppendRequest appendRequest(long term, ByteBuffer body) throws MalformedFrameException {
@@ -302,12 +348,12 @@ public final class FrameDecoder {
     /**
      * Reads bytes that follow their length field.
      *
-     * @param followingBytes the minimum number of bytes that must follow them; 0 if nothing may follow
+     * @param followingBytes the minimum number of bytes that must follow them
      */
     private static byte[] bytes(String what, ByteBuffer body, int followingBytes) throws MalformedFrameException {
         int length = body.getInt();
         int left = body.remaining() - followingBytes;
-        if (length < 0 || length > left || (followingBytes == 0 && length != left)) {
+        if (length < 0 || length > left) {
             throw new MalformedFrameException(what + " that claims a length of " + Integer.toUnsignedString(length)
                     + " bytes where " + left + " are left");
         }

@@ -6,16 +6,21 @@ import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ChangeResponse;
 import io.jangada.core.message.CommitNotice;
+import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
+import io.jangada.core.message.FoundingReport;
+import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageHandler;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
@@ -30,6 +35,7 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.SnapshotMeta;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /** Writes frames to a big-endian buffer, one after the other. Not thread-safe. */
 public final class FrameEncoder implements MessageHandler {
@@ -61,7 +67,7 @@ public final class FrameEncoder implements MessageHandler {
     }
 
     /**
-     * Writes messages with the same sender and receiver as one frame. It needs at most the sum of their
+     * Writes messages with the same sender, receiver and form as one frame. It needs at most the sum of their
      * {@linkplain OutgoingFrame#size() sizes}, if there are several.
      */
     public void encodeBatch(List<OutgoingFrame> frames) {
@@ -69,7 +75,7 @@ public final class FrameEncoder implements MessageHandler {
         Message first = frames.get(0).message();
         target.putInt(0);
         target.put((byte) Protocol.VERSION);
-        target.put((byte) FrameLayout.BATCH_TYPE);
+        target.put((byte) (frames.get(0).isExtensible() ? FrameLayout.EXTENSIBLE_TYPE : FrameLayout.BATCH_TYPE));
         target.putLong(first.from().value());
         target.putLong(first.to().value());
         for (int i = 0; i < frames.size(); i++) {
@@ -81,7 +87,7 @@ public final class FrameEncoder implements MessageHandler {
     }
 
     private void putPart(OutgoingFrame frame) {
-        target.put((byte) (frame.type().code() | (frame.needsBatch() ? FrameLayout.HAS_REPLICAS : 0)));
+        target.put((byte) (frame.type().code() | (frame.namesReplicas() ? FrameLayout.HAS_REPLICAS : 0)));
         target.putInt(Math.toIntExact(frame.bodyBytes()));
         target.putLong(frame.group().value());
         target.putLong(frame.message().term());
@@ -95,11 +101,53 @@ public final class FrameEncoder implements MessageHandler {
     private void putBody(OutgoingFrame frame) {
         int start = target.position();
         membership = frame.membership();
-        ReplicaMessage.unwrap(frame.message()).accept(this);
+        Message message = ReplicaMessage.unwrap(frame.message());
+        if (message instanceof ExtensionMessage extension) {
+            putExtension(extension);
+        } else {
+            message.accept(this);
+        }
         if (target.position() - start != frame.bodyBytes()) {
             throw new IllegalStateException("encoded the body of " + frame.message() + " into "
                     + (target.position() - start) + " bytes instead of " + frame.bodyBytes());
         }
+    }
+
+    /** Writes the body of an extension message. The queries and notices have none. */
+    private void putExtension(ExtensionMessage message) {
+        if (message instanceof RemovalReport report) {
+            target.putLong(report.membershipIndex());
+            target.put((byte)
+                    switch (report.source()) {
+                        case NON_LEADER -> 0;
+                        case LEADER -> 1;
+                        case LEADER_OF_FORMER_MEMBER -> 2;
+                    });
+        } else if (message instanceof FoundingReport report) {
+            target.put((byte)
+                    switch (report.finding()) {
+                        case NO_GROUP -> 0;
+                        case GROUP_EXISTS -> 1;
+                        case REJECTED -> 2;
+                    });
+        } else if (message instanceof HostHeartbeat heartbeat) {
+            Map<Long, GroupRow> table = heartbeat.table();
+            target.putLong(heartbeat.version());
+            target.putLong(heartbeat.acknowledged());
+            putBoolean(table != null);
+            putRows(table == null ? Map.of() : table);
+        }
+    }
+
+    private void putRows(Map<Long, GroupRow> table) {
+        target.putInt(table.size());
+        table.forEach((group, row) -> {
+            target.putLong(group);
+            target.putLong(row.identity());
+            putBoolean(row.committed());
+            target.putLong(row.term());
+            target.putLong(row.leader().value());
+        });
     }
 
     @Override

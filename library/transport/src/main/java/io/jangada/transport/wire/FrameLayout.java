@@ -20,6 +20,9 @@ public final class FrameLayout {
     /** The type of a frame with several messages. Its header has the sender and the receiver, but no group or term. */
     static final int BATCH_TYPE = 21;
 
+    /** The type of a batch in which the receiver skips unknown messages, and unknown fields at the end of a body. */
+    static final int EXTENSIBLE_TYPE = 22;
+
     static final int BATCH_FROM_AT = 6;
     static final int BATCH_TO_AT = 14;
     static final int BATCH_PARTS_AT = 22;

@@ -32,7 +32,7 @@ public record GreetingAnswer(int version, int code, long incarnation, String tex
     private static final int INCARNATION_AT = 8;
     private static final int TEXT_AT = 16;
 
-    /** Returns an accepting answer without features, as commit cb6540c sends it. */
+    /** Returns an accepting answer without features, as release 0.1.0 sends it. */
     public static GreetingAnswer accepted(long incarnation) {
         return new GreetingAnswer(Protocol.VERSION, ACCEPTED, incarnation, "");
     }

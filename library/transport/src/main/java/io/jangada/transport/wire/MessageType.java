@@ -1,6 +1,11 @@
 package io.jangada.transport.wire;
 
-/** The types of messages: their codes, which are never reused, and the sizes of the fixed fields in their bodies. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The types of messages: their codes, which are never reused, and the sizes of the fixed fields in their bodies. The
+ * codes 21 and 22 belong to batches. Only an extensible frame can have the types above them.
+ */
 enum MessageType {
     PRE_VOTE_REQUEST(1, 16),
     PRE_VOTE_RESPONSE(2, 10),
@@ -26,9 +31,19 @@ enum MessageType {
     CHANGE_RESPONSE(18, 18),
     REPAIR_REQUEST(19, 56),
     /** Followed by the entries. */
-    REPAIR_RESPONSE(20, 36);
+    REPAIR_RESPONSE(20, 36),
+    REMOVAL_QUERY(23, 0),
+    REMOVAL_REPORT(24, 9),
+    FOUNDING_QUERY(25, 0),
+    FOUNDING_REPORT(26, 1),
+    REPLICA_NOTICE(27, 0),
+    TRANSFER_NOTICE(28, 0),
+    /** Followed by the rows. */
+    HOST_HEARTBEAT(29, 21);
 
-    private static final MessageType[] BY_CODE = new MessageType[21];
+    static final int GROUP_ROW_BYTES = 33;
+
+    private static final @Nullable MessageType[] BY_CODE = new MessageType[FrameLayout.HAS_REPLICAS];
 
     static {
         for (MessageType type : values()) {
@@ -52,18 +67,17 @@ enum MessageType {
         return fixedBytes;
     }
 
-    /** Returns whether the body can be longer than its fixed fields. */
-    boolean varies() {
-        return switch (this) {
-            case APPEND_REQUEST, FORWARD_REQUEST, SNAPSHOT_REQUEST, CHANGE_REQUEST, REPAIR_RESPONSE -> true;
-            default -> false;
-        };
+    /** Returns the type of a message in an extensible frame, or null if it belongs to a later version. */
+    static @Nullable MessageType find(int code) {
+        return BY_CODE[code];
     }
 
-    static MessageType ofCode(int code) throws MalformedFrameException {
-        if (code < 1 || code >= BY_CODE.length) {
+    /** Returns the type of a message in a frame that is not extensible. */
+    static MessageType ofBaseCode(int code) throws MalformedFrameException {
+        MessageType type = code < FrameLayout.BATCH_TYPE ? BY_CODE[code] : null;
+        if (type == null) {
             throw new MalformedFrameException("frame with message type " + code + ", which this version does not know");
         }
-        return BY_CODE[code];
+        return type;
     }
 }

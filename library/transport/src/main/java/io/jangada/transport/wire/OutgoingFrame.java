@@ -7,27 +7,38 @@ import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ChangeResponse;
 import io.jangada.core.message.CommitNotice;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
+import io.jangada.core.message.FoundingQuery;
+import io.jangada.core.message.FoundingReport;
+import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageHandler;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.message.RemovalQuery;
+import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RepairRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.ReplicaMessage;
+import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.message.TimeoutNow;
+import io.jangada.core.message.TransferNotice;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.MembershipCodec;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A message to send, with the exact size of its frame, so that queues can count it and a buffer can be allocated for
@@ -41,25 +52,37 @@ public final class OutgoingFrame implements MessageHandler {
 
     private final GroupId group;
     private final Message message;
+    private final boolean extensible;
     private MessageType type = MessageType.VOTE_RESPONSE;
     private long bodyBytes;
     private byte[] membership = NOTHING;
 
-    private OutgoingFrame(GroupId group, Message message) {
+    private OutgoingFrame(GroupId group, Message message, boolean extensible) {
         this.group = group;
         this.message = message;
+        this.extensible = extensible;
+        Message content = ReplicaMessage.unwrap(message);
+        if (content instanceof ExtensionMessage extension) {
+            onExtension(extension);
+        } else {
+            content.accept(this);
+        }
     }
 
     /**
-     * Creates the frame of a message.
+     * Creates the frame of a message for a peer that reads no extensible frames. It has the base form of an extension
+     * message.
      *
      * @throws IllegalArgumentException if the message contains a membership, or a membership change, with a text or
      *     list that is too long to encode
      */
     public static OutgoingFrame of(GroupId group, Message message) {
-        OutgoingFrame frame = new OutgoingFrame(group, message);
-        ReplicaMessage.unwrap(message).accept(frame);
-        return frame;
+        return new OutgoingFrame(group, ExtensionCodec.encode(message), false);
+    }
+
+    /** Creates an extensible frame, in which each message has its own type. Fails as {@link #of} does. */
+    public static OutgoingFrame extensible(GroupId group, Message message) {
+        return new OutgoingFrame(group, message, true);
     }
 
     public GroupId group() {
@@ -78,13 +101,21 @@ public final class OutgoingFrame implements MessageHandler {
         return needsBatch() ? FrameLayout.BATCH_OVERHEAD_BYTES + sizeInBatch() : FrameLayout.OVERHEAD_BYTES + bodyBytes;
     }
 
-    /** Returns whether the message names its replicas. Only a batch has fields for them. */
-    public boolean needsBatch() {
+    public boolean namesReplicas() {
         return message instanceof ReplicaMessage;
     }
 
+    boolean isExtensible() {
+        return extensible;
+    }
+
+    /** Returns whether the frame is a batch even if it is alone. Only a batch has fields for replicas. */
+    boolean needsBatch() {
+        return extensible || namesReplicas();
+    }
+
     long sizeInBatch() {
-        return FrameLayout.PART_HEADER_BYTES + (needsBatch() ? FrameLayout.REPLICAS_BYTES : 0) + bodyBytes;
+        return FrameLayout.PART_HEADER_BYTES + (namesReplicas() ? FrameLayout.REPLICAS_BYTES : 0) + bodyBytes;
     }
 
     long bodyBytes() {
@@ -108,6 +139,27 @@ public final class OutgoingFrame implements MessageHandler {
     private void is(MessageType type, long variableBytes) {
         this.type = type;
         this.bodyBytes = type.fixedBytes() + variableBytes;
+    }
+
+    private void onExtension(ExtensionMessage extension) {
+        if (extension instanceof HostHeartbeat heartbeat) {
+            Map<Long, GroupRow> table = heartbeat.table();
+            is(MessageType.HOST_HEARTBEAT, table == null ? 0 : (long) table.size() * MessageType.GROUP_ROW_BYTES);
+        } else if (extension instanceof RemovalQuery) {
+            is(MessageType.REMOVAL_QUERY, 0);
+        } else if (extension instanceof RemovalReport) {
+            is(MessageType.REMOVAL_REPORT, 0);
+        } else if (extension instanceof FoundingQuery) {
+            is(MessageType.FOUNDING_QUERY, 0);
+        } else if (extension instanceof FoundingReport) {
+            is(MessageType.FOUNDING_REPORT, 0);
+        } else if (extension instanceof ReplicaNotice) {
+            is(MessageType.REPLICA_NOTICE, 0);
+        } else if (extension instanceof TransferNotice) {
+            is(MessageType.TRANSFER_NOTICE, 0);
+        } else {
+            throw new IllegalArgumentException(extension + " has no message type");
+        }
     }
 
     @Override

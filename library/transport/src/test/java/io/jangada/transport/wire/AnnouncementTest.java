@@ -14,7 +14,7 @@ class AnnouncementTest {
 
     @Test
     void thisVersionAnnouncesAllFeatures() {
-        String text = "groups witnesses restores batches replicas 1=7f 1a=ffffffffffffffff";
+        String text = "groups witnesses restores batches replicas extensible 1=7f 1a=ffffffffffffffff";
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
         assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
@@ -23,12 +23,14 @@ class AnnouncementTest {
     void theReleasedVersionsAnnounceFewerFeatures() {
         assertThat(Announcement.ofText("")).isEqualTo(Announcement.NONE);
         assertThat(Announcement.ofText("groups witnesses 1=7f 1a=ffffffffffffffff"))
-                .isEqualTo(new Announcement(Set.of(PeerFeature.GROUP_IDENTITY, PeerFeature.WITNESSES), GROUPS));
+                .isEqualTo(new Announcement(Set.of(PeerFeature.GROUP_IDENTITY, PeerFeature.WITNESSES), false, GROUPS));
+        assertThat(Announcement.ofText("groups witnesses restores batches replicas 1=7f 1a=ffffffffffffffff"))
+                .isEqualTo(new Announcement(Set.of(PeerFeature.values()), false, GROUPS));
     }
 
     @Test
     void theWordsOfLaterVersionsAreIgnored() {
-        assertThat(Announcement.ofText("groups witnesses restores batches replicas later 1=7f 1a=ffffffffffffffff"))
+        assertThat(Announcement.ofText("groups witnesses restores batches replicas extensible later 1=7f 1a=ffffffffffffffff"))
                 .isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
 }

@@ -49,10 +49,12 @@ import io.jangada.node.NodeParsers;
 import io.jangada.transport.AddressReader;
 import io.jangada.transport.PeerFrames;
 import io.jangada.transport.wire.Announcement;
+import io.jangada.transport.wire.FrameEncoder;
 import io.jangada.transport.wire.FrameLayout;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.MalformedFrameException;
+import io.jangada.transport.wire.OutgoingFrame;
 import io.jangada.verify.fuzz.Pieces.Piece;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,6 +77,10 @@ final class PeerTarget implements FuzzTarget {
         List<byte[]> inputs = new ArrayList<>();
         for (Message message : messages()) {
             inputs.add(Pieces.join(Pieces.piece(FRAME, PeerFrames.encode(GroupId.FIRST, message))));
+            OutgoingFrame frame = OutgoingFrame.extensible(GroupId.FIRST, message);
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(frame.size()));
+            new FrameEncoder(bytes).encode(frame);
+            inputs.add(Pieces.join(Pieces.piece(FRAME, bytes.array())));
         }
         Greeting greeting = new Greeting(0, new ClusterId(7), ONE, TWO, 5, "[::1]:2380");
         inputs.add(Pieces.join(Pieces.piece(GREETING, greeting.encode())));
