@@ -3,8 +3,6 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without the option -Drevision, programs find the installed modules as <version>0.1.0-SNAPSHOT</version>. -->
-
   <!-- Gives the versions of the modules. As the parent it is part of every build with "-am", so that it is installed with each module. -->
   <parent>
     <groupId>io.jangada</groupId>

@@ -92,7 +92,7 @@ final class GroupCatalog implements Closeable {
         proveDurable();
     }
 
-    /** An entry of commit 0cdd3750 has no count, because that version removes a group at most once. */
+    /** An entry of release 0.2.0 has no count, because that version removes a group at most once. */
     private static int removalsIn(ByteBuffer rest, long incarnation) {
         if (rest.hasRemaining()) {
             return rest.getInt();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens folders that commit 0cdd3750 has written with {@link Lines}. They have neither checkpoints nor the file with
+ * Opens folders that release 0.2.0 has written with {@link Lines}. They have neither checkpoints nor the file with
  * the first members.
  *
  * <ul>

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the conversion of a store that commit 0cdd3750 has written. It has leases, a user, an alarm, compactions and
+ * Tests the conversion of a store that release 0.2.0 has written. It has leases, a user, an alarm, compactions and
  * periods, and a crash has left a part of a batch in it. The hashes are those that the same commit computes.
  */
 class ConversionTest {

@@ -32,6 +32,7 @@ import io.jangada.server.cluster.RemovalWatch;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.server.console.DevControl;
@@ -139,13 +140,14 @@ public final class JangadaServer implements AutoCloseable {
         PeerTls tls = NodeFactory.peerTls(config.security());
         Identity identity = data.identity(tls);
         LOG.info(
-                "member {} ({}) of cluster {}: clients {}, peers {}, data {}",
+                "member {} ({}) of cluster {}: clients {}, peers {}, data {}, Jangada {}",
                 config.name(),
                 identity.self(),
                 identity.cluster(),
                 config.listenClientUrls(),
                 network == null ? config.listenPeerUrls() : "in this JVM",
-                data.place());
+                data.place(),
+                ProductVersion.CURRENT);
         warnOfPlainText();
         warnOfSmallBudget();
         nodes = new NodeFactory(config, data, identity, network, tls);
@@ -356,7 +358,7 @@ public final class JangadaServer implements AutoCloseable {
         long noDeadline = System.nanoTime() + Duration.ofDays(365).toNanos();
         requests.readBarrier(noDeadline, clientPort.timer()).whenComplete((index, failure) -> {
             if (failure == null) {
-                // A new cluster needs a moment for leases. A cluster with a member of commit cb6540c serves without
+                // A new cluster needs a moment for leases. A cluster with a member of release 0.1.0 serves without
                 // them.
                 clusterView
                         .features()

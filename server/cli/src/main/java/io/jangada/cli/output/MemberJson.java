@@ -26,6 +26,7 @@ public final class MemberJson {
         json.name("commitIndex").value(state.getCommitIndex());
         json.name("appliedIndex").value(state.getAppliedIndex());
         json.name("snapshotIndex").value(state.getSnapshotIndex());
+        json.name("version").value(state.getVersion());
         membership(json, state.getMembership());
         json.endObject();
     }

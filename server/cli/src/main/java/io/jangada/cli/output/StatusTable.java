@@ -36,12 +36,13 @@ public final class StatusTable {
                 "snapshot",
                 "revision",
                 "size",
+                "version",
                 "problems");
         for (String endpoint : endpoints) {
             StatusResponse answer = answers.get(endpoint);
             if (answer == null) {
                 String problem = String.valueOf(problems.get(endpoint));
-                table.row(endpoint, "-", "-", "-", "-", "-", "-", "-", "-", "-", problem);
+                table.row(endpoint, "-", "-", "-", "-", "-", "-", "-", "-", "-", "-", problem);
                 continue;
             }
             StateResponse state = states.getOrDefault(endpoint, StateResponse.getDefaultInstance());
@@ -57,6 +58,7 @@ public final class StatusTable {
                     state.getSnapshotIndex() == 0 ? "-" : Long.toString(state.getSnapshotIndex()),
                     Long.toString(answer.getHeader().getRevision()),
                     size(answer.getDbSize()),
+                    state.getVersion().isEmpty() ? "-" : state.getVersion(),
                     problems.getOrDefault(
                             endpoint,
                             answer.getErrorsCount() == 0 ? "none" : String.join("; ", answer.getErrorsList())));

@@ -33,13 +33,13 @@ import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.HttpUrl;
+import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -91,8 +91,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setSnapshotIndex(raft.snapshotIndex())
                 .setMembership(describe(raft.membership()))
                 .setDisk(describe(status.disk()))
-                .setVersion(Objects.requireNonNullElse(
-                        AdminService.class.getPackage().getImplementationVersion(), ""))
+                .setVersion(ProductVersion.CURRENT.number())
                 .build();
     }
 

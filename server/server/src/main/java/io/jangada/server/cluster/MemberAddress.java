@@ -19,7 +19,7 @@ import java.util.StringJoiner;
  * The fields are separated by spaces, in any order, and each appears at most once. Unknown fields of later versions are
  * ignored. Only this class knows the text.
  *
- * <p>Commit cb6540c cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains all
+ * <p>Release 0.1.0 cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains all
  * peer URLs with {@code http}, and {@code secure-peers} the actual ones.
  *
  * <p>Released versions read neither Unix sockets nor names of more than 64 characters. So sockets for clients are in
@@ -30,7 +30,7 @@ import java.util.StringJoiner;
  * @param peerUrls the addresses for other members; there is at least one, and they are tried in turn
  * @param clientUrls the addresses for clients; empty until the member has announced them
  * @param level the {@linkplain ClusterFeatures features} of the member; 0 if it was not started yet or runs commit
- *     cb6540c
+ *     0.1.0
  * @param maxIndexBytes the memory that the member has for {@linkplain IndexQuota the index}; 0 if it has announced no
  *     limit
  */
@@ -40,7 +40,7 @@ public record MemberAddress(
     private static final String PEERS = "peers";
     private static final String SECURE_PEERS = "secure-peers";
     private static final String CLIENTS = "clients";
-    /** The client URLs with TLS. Commit cb6540c ignores this field; it cannot read the URLs. */
+    /** The client URLs with TLS. Release 0.1.0 ignores this field; it cannot read the URLs. */
     private static final String SECURE_CLIENTS = "secure-clients";
 
     private static final String SOCKET_CLIENTS = "socket-clients";

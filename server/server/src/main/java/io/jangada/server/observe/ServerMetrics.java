@@ -11,13 +11,13 @@ import io.jangada.core.model.SpaceLevel;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.api.Backend;
 import io.jangada.server.cluster.IndexQuota;
+import io.jangada.server.config.ProductVersion;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.Limit;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -33,7 +33,7 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 "",
                 "1 if this member has stopped because its disk failed or an invariant was violated",
                 status.health() == NodeStatus.Health.FAILED);
-        String version = Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unknown");
+        String version = ProductVersion.CURRENT.number();
         text.gauge("jangada_build_info", label("version", version), "The version of Jangada", 1);
         writeLog(status);
         writeStore();

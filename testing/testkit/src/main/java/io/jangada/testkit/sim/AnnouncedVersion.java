@@ -25,9 +25,9 @@ import java.util.Set;
  * the readable messages differ.
  */
 enum AnnouncedVersion {
-    /** Commit cb6540c, which knows neither group identities nor witnesses. */
+    /** Release 0.1.0, which knows neither group identities nor witnesses. */
     FIRST_RELEASE(15),
-    /** Commit 0cdd3750. */
+    /** Release 0.2.0. */
     SECOND_RELEASE(18),
     CURRENT(Integer.MAX_VALUE);
 

@@ -23,7 +23,9 @@ final class PublishedPomTest {
     /** A row with a dependency and a license. */
     private static final Pattern LICENSED = Pattern.compile("(?m)^\\| `([\\w.-]+:[\\w.-]+)` \\| [A-Z][^|]+ \\|");
     /** The version in a snippet for Maven or Gradle. */
-    private static final Pattern SNIPPET_VERSION = Pattern.compile("[>:]([0-9.]+-SNAPSHOT)[<\"]");
+    private static final Pattern SNIPPET_VERSION = Pattern.compile("jangada[a-z-]*(?::|</artifactId>\\s*<version>)([0-9][^<\"]*)");
+    /** The versions in the chart. */
+    private static final Pattern CHART_VERSION = Pattern.compile("(?m)^(?:version|appVersion): (.+)$");
 
     private final Set<String> published = published();
 
@@ -110,15 +112,18 @@ final class PublishedPomTest {
     }
 
     @Test
-    void thePagesNameTheDefaultVersion() {
+    void thePagesAndTheChartNameTheDefaultVersion() {
         Element bom = read(SourceTree.root().resolve("bom/pom.xml"));
-        List<Path> files = new ArrayList<>(SourceTree.files(".md"));
-        files.add(SourceTree.root().resolve("pom.xml"));
-        assertThat(files.stream()
+        String version = text(children(bom, "properties").get(0), "revision");
+        assertThat(SourceTree.files(".md").stream()
                         .flatMap(file ->
                                 SNIPPET_VERSION.matcher(SourceTree.read(file)).results())
                         .map(match -> match.group(1)))
-                .containsOnly(text(children(bom, "properties").get(0), "revision"));
+                .containsOnly(version);
+        String chart = SourceTree.read(SourceTree.root().resolve("deploy/helm/jangada/Chart.yaml"));
+        assertThat(CHART_VERSION.matcher(chart).results().map(match -> match.group(1)))
+                .containsExactly(version, version);
+        assertThat(SourceTree.read(SourceTree.root().resolve("CHANGELOG.md"))).contains("\n## " + version);
     }
 
     /** Returns the version of this build. */

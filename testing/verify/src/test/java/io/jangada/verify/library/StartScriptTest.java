@@ -34,6 +34,13 @@ final class StartScriptTest {
     }
 
     @Test
+    void theVersionHasTheReleaseAndTheCommit() {
+        assertThat(succeeds(StartScript.command("--version")))
+                .containsPattern("(?m)^jangada \\Q" + PublishedPomTest.version() + "\\E \\(commit "
+                        + (Files.exists(SourceTree.root().resolve(".git")) ? "[0-9a-f]{8,}" : "\\w+") + "\\)$");
+    }
+
+    @Test
     void theUserMayChooseTheGarbageCollector() {
         succeeds(StartScript.command("server", "--version"), "JANGADA_JAVA_OPTS=-Xmx1g -XX:+UseSerialGC");
     }
