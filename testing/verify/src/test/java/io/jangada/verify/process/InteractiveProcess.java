@@ -43,6 +43,10 @@ public final class InteractiveProcess implements AutoCloseable {
         return process.log().lines().filter(line -> line.matches(pattern)).toList();
     }
 
+    public int awaitExit(Duration limit) {
+        return process.awaitExit(limit);
+    }
+
     @Override
     public void close() {
         process.close();

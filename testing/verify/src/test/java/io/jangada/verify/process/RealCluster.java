@@ -60,7 +60,14 @@ public final class RealCluster implements KvTarget {
      * nodes are the last ones in {@link #nodes}.
      */
     public static RealCluster start(int size, int spares, Path folder, List<String> flags) {
-        return start(size, spares, folder, flags, unused -> {});
+        return create(size, spares, folder, flags, unused -> {}).started();
+    }
+
+    /** Starts a cluster of an earlier release. */
+    public static RealCluster start(Release release, int size, Path folder, List<String> flags) {
+        RealCluster cluster = create(size, 0, folder, flags, unused -> {});
+        cluster.nodes.forEach(node -> node.use(release));
+        return cluster.started();
     }
 
     /** Starts a cluster, but first calls {@code preparation} for each node with the flags of that node. */
@@ -71,10 +78,10 @@ public final class RealCluster implements KvTarget {
     /** Starts a prepared cluster whose servers also get these flags. */
     public static RealCluster startPrepared(
             int size, Path folder, List<String> flags, Consumer<List<String>> preparation) {
-        return start(size, 0, folder, flags, preparation);
+        return create(size, 0, folder, flags, preparation).started();
     }
 
-    private static RealCluster start(
+    private static RealCluster create(
             int size, int spares, Path folder, List<String> flags, Consumer<List<String>> preparation) {
         List<Integer> ports = FreePorts.take(2 * (size + spares));
         List<Integer> peerPorts = ports.subList(size + spares, ports.size());
@@ -90,10 +97,9 @@ public final class RealCluster implements KvTarget {
             } else {
                 all.addAll(List.of("--join", join));
             }
-            nodes.add(new ServerNode(
-                    nameOf(self), "127.0.0.1:" + ports.get(self), folder, ServerCommand.server(List.of(), all)));
+            nodes.add(new ServerNode(nameOf(self), "127.0.0.1:" + ports.get(self), folder, List.of(), all));
         }
-        return new RealCluster(folder, nodes, size, peerUrls, Map.of()).started();
+        return new RealCluster(folder, nodes, size, peerUrls, Map.of());
     }
 
     /** Starts a cluster that can be partitioned, and waits until all nodes serve. */
@@ -131,7 +137,8 @@ public final class RealCluster implements KvTarget {
                     nameOf(self),
                     "127.0.0.1:" + ports.get(self),
                     folder,
-                    ServerCommand.server(List.of("-Djdk.net.hosts.file=" + hosts(folder, self, size)), all)));
+                    List.of("-Djdk.net.hosts.file=" + hosts(folder, self, size)),
+                    all));
         }
         return new RealCluster(folder, nodes, size, peerUrls, links).started();
     }

@@ -11,14 +11,17 @@ public final class ServerNode {
     private final String name;
     private final String endpoint;
     private final Path folder;
-    private final List<String> command;
+    private final List<String> javaOptions;
+    private final List<String> flags;
+    private @Nullable Release release;
     private @Nullable ChildProcess process;
 
-    ServerNode(String name, String endpoint, Path folder, List<String> command) {
+    ServerNode(String name, String endpoint, Path folder, List<String> javaOptions, List<String> flags) {
         this.name = name;
         this.endpoint = endpoint;
         this.folder = folder;
-        this.command = List.copyOf(command);
+        this.javaOptions = List.copyOf(javaOptions);
+        this.flags = List.copyOf(flags);
     }
 
     public String name() {
@@ -30,11 +33,22 @@ public final class ServerNode {
         return endpoint;
     }
 
+    /** Makes the next starts run an earlier release. */
+    public void use(Release earlier) {
+        release = earlier;
+    }
+
+    public void useThisBuild() {
+        release = null;
+    }
+
     /** Starts the process. Does not wait until it serves. */
     public void start() {
         if (isRunning()) {
             throw new IllegalStateException(name + " is already running");
         }
+        List<String> command =
+                release == null ? ServerCommand.server(javaOptions, flags) : release.server(javaOptions, flags);
         process = ChildProcess.start(command, folder, Map.of(), folder.resolve(name + ".log"));
     }
 
