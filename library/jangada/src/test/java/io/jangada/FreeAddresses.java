@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Addresses of this machine with ports that no program uses. */
-final class FreeAddresses {
+public final class FreeAddresses {
     /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
     private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
 
     private FreeAddresses() {}
 
     /** Returns different addresses as {@code host:port}. */
-    static List<String> take(int count) throws IOException {
+    public static List<String> take(int count) throws IOException {
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             addresses.add("127.0.0.1:" + next());

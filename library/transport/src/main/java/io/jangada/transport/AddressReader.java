@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.address.AddressText;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

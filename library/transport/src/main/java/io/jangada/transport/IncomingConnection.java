@@ -4,6 +4,7 @@ import io.jangada.api.internal.SafeText;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.ConnectionKind;

@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.wire.Greeting;
 import io.netty.channel.Channel;

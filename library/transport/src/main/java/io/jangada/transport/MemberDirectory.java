@@ -5,6 +5,7 @@ import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.Announcement;
 import java.net.InetSocketAddress;
 import java.util.HashMap;

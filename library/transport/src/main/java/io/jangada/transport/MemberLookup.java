@@ -4,6 +4,7 @@ import io.jangada.api.ClusterId;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.model.Membership;
 import io.jangada.transport.address.SocketPath;
+import io.jangada.transport.tls.PeerCredentials;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.MalformedFrameException;

@@ -4,6 +4,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.SocketPath;
 import io.jangada.transport.tls.CertificateText;
 import io.jangada.transport.tls.HostNames;
+import io.jangada.transport.tls.PeerCredentials;
 import io.jangada.transport.tls.Validity;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;

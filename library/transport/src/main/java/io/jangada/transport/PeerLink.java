@@ -4,6 +4,7 @@ import io.jangada.api.internal.SafeText;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.model.NodeId;
 import io.jangada.transport.OutgoingConnection.Refusal;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.ConnectionKind;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.net.InetSocketAddress;

@@ -2,6 +2,9 @@ package io.jangada.transport;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.transport.tls.ContextCredentials;
+import io.jangada.transport.tls.FileCredentials;
+import io.jangada.transport.tls.PeerCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.MetricsListener;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Set;

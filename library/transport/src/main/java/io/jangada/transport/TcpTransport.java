@@ -11,6 +11,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressLookup;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.transport.tls.GuardedSslHandler;
+import io.jangada.transport.tls.PeerCredentials;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -2,6 +2,7 @@ package io.jangada.transport;
 
 import io.jangada.api.ClusterId;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.Greeting;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.address.AddressLookup;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,6 +11,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.Announcement;
 import io.jangada.transport.wire.GreetingAnswer;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -13,6 +13,7 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.tls.TlsCredentials;
 import io.jangada.transport.tls.TlsFiles;
 import io.jangada.transport.tls.TlsFolder;

@@ -19,6 +19,7 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package io.jangada.cli;
 
 import io.jangada.cli.dev.DevCluster;
 import io.jangada.cli.dev.DevLayout;
+import io.jangada.cli.dev.TerminalScreen;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.ProcessExit;
 import io.jangada.server.command.VersionText;

@@ -1,9 +1,9 @@
 package io.jangada.server;
 
 import io.jangada.server.api.ApiServices;
-import io.jangada.server.api.Backend;
 import io.jangada.server.api.KeyUsage;
-import io.jangada.server.api.OpenStreams;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.api.call.OpenStreams;
 import io.jangada.server.auth.NameCheck;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.HttpUrl;
@@ -14,13 +14,13 @@ import io.jangada.server.console.WebConsole;
 import io.jangada.server.net.ClientBudget;
 import io.jangada.server.net.ClientEventLoops;
 import io.jangada.server.net.ClientTls;
-import io.jangada.server.net.GrpcServices;
 import io.jangada.server.net.HttpAddress;
 import io.jangada.server.net.HttpServer;
 import io.jangada.server.net.Routes;
 import io.jangada.server.net.ServerError;
-import io.jangada.server.net.UnavailableRoutes;
 import io.jangada.server.observe.ServerActivity;
+import io.jangada.server.rpc.GrpcServices;
+import io.jangada.server.rpc.UnavailableRoutes;
 import io.jangada.transport.PeerTls;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

@@ -1,17 +1,17 @@
 package io.jangada.server;
 
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.config.WebOrigins;
 import io.jangada.server.console.WebConsole;
 import io.jangada.server.net.CrossOriginAccess;
 import io.jangada.server.net.Exchange;
-import io.jangada.server.net.GrpcServices;
 import io.jangada.server.net.HttpAddress;
-import io.jangada.server.net.JsonGateway;
 import io.jangada.server.net.Response;
 import io.jangada.server.net.Routes;
 import io.jangada.server.observe.PlainEndpoints;
 import io.jangada.server.observe.ServerActivity;
+import io.jangada.server.rpc.GrpcServices;
+import io.jangada.server.rpc.JsonGateway;
 import org.jspecify.annotations.Nullable;
 
 /** Distributes the requests of clients: gRPC calls, calls with JSON, the plain endpoints and the console. */

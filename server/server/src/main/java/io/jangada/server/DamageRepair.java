@@ -4,7 +4,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.NodeId;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.config.StartException;
 import io.jangada.server.data.ServerData;

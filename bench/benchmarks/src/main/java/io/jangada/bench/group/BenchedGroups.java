@@ -1,5 +1,7 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.Load;
 import io.jangada.cli.load.ClosedLoop;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,7 +22,7 @@ import java.util.stream.IntStream;
 /**
  * The nodes of many groups in one process, which is a host.
  *
- * <p>Its requests, in addition to those of {@link NodeProgram}:
+ * <p>Its requests, in addition to those of {@code NodeProgram}:
  *
  * <ul>
  *   <li>{@code leaders}: the number of groups that this host leads

@@ -1,6 +1,11 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.BenchFolder;
+import io.jangada.bench.measure.Figure;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.Medians;
+import io.jangada.bench.measure.Processes;
 import io.jangada.bench.report.Table;
 import java.io.IOException;
 import java.nio.file.Path;

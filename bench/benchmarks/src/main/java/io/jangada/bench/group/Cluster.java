@@ -1,5 +1,11 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.FreePorts;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.MeasuredProcess;
+import io.jangada.bench.measure.Processes;
+import io.jangada.bench.measure.RuntimeWork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** The running nodes of a library, with a leader. Not thread-safe. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
     static final int NODES = 3;
 
     /** On a busy machine, some libraries need most of a minute to start. */
@@ -28,7 +34,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Starts nodes with a {@link Library#command} in subfolders of {@code folder}. */
-    static Cluster start(List<String> command, int members, Path folder) throws IOException {
+    public static Cluster start(List<String> command, int members, Path folder) throws IOException {
         Cluster cluster = new Cluster();
         try {
             List<Integer> ports = FreePorts.take(members);
@@ -61,7 +67,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Executes a load in the process of the leader. */
-    Load.Result run(Load load) throws IOException {
+    public Load.Result run(Load load) throws IOException {
         MeasuredProcess leader = leader();
         Load.Result result = Load.Result.of(leader.ask("load " + load));
         commandBytes += result.operations() * load.bytes();
@@ -92,7 +98,7 @@ final class Cluster implements AutoCloseable {
         List<Integer> clients = List.of(1_024, 1, 256, 64, 1, 8, 1, 64, 1, 1_024, 8, 1);
         for (int second = 0; second < seconds; second++) {
             run(Load.closed(
-                    clients.get(second % clients.size()), second == 2 ? LibraryRun.LARGE : LibraryRun.SMALL, 1));
+                    clients.get(second % clients.size()), second == 2 ? LibraryRun.LARGE : Load.SMALL, 1));
         }
     }
 

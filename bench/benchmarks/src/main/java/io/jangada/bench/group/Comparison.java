@@ -1,6 +1,12 @@
 package io.jangada.bench.group;
 
-import io.jangada.bench.group.Step.Section;
+import io.jangada.bench.measure.Figure;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.Medians;
+import io.jangada.bench.measure.Step;
+import io.jangada.bench.measure.Step.Section;
+import io.jangada.bench.measure.Trial;
 import io.jangada.bench.report.Chart;
 import io.jangada.bench.report.Chart.Curve;
 import io.jangada.bench.report.Chart.Point;

@@ -1,6 +1,16 @@
 package io.jangada.bench.group;
 
 import io.jangada.RaftHost;
+import io.jangada.bench.etcd.EtcdRequest;
+import io.jangada.bench.etcd.EtcdServer;
+import io.jangada.bench.etcd.KubernetesLoad;
+import io.jangada.bench.etcd.KubernetesRun;
+import io.jangada.bench.etcd.KubernetesTables;
+import io.jangada.bench.etcd.ServerProgram;
+import io.jangada.bench.etcd.SteadyState;
+import io.jangada.bench.measure.Medians;
+import io.jangada.bench.measure.Part;
+import io.jangada.bench.measure.SystemUnderTest;
 import io.jangada.bench.report.Report;
 import io.jangada.bench.report.Table;
 import java.io.IOException;

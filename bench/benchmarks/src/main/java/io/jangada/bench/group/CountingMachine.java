@@ -2,6 +2,7 @@ package io.jangada.bench.group;
 
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.bench.measure.Load;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.report.Table;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,7 +50,7 @@ final class Disturbances {
             long applied;
             follower.pause();
             try {
-                leader.ask("load " + Load.counted(lag, LibraryRun.SMALL));
+                leader.ask("load " + Load.counted(lag, Load.SMALL));
                 applied = leader.number("applied");
             } finally {
                 follower.resume();
@@ -68,7 +70,7 @@ final class Disturbances {
         disturb(List.of(NodeControl.LONG_LOG), (leader, follower) -> {
             // Otherwise, the measured snapshot would also compact the log of the warm-up.
             leader.ask("snapshot 0");
-            leader.ask("load " + Load.closed(setup.outstanding(), LibraryRun.SMALL, 1));
+            leader.ask("load " + Load.closed(setup.outstanding(), Load.SMALL, 1));
             measure("snapshot", leader, () -> leader.ask("snapshot " + SNAPSHOT_MEBIBYTES));
         });
         return table(
@@ -83,7 +85,7 @@ final class Disturbances {
             MeasuredProcess source = followers.get(0);
             MeasuredProcess second = followers.get(1);
             // The warm-up has not forwarded commands.
-            source.ask("load " + Load.closed(setup.outstanding(), LibraryRun.SMALL, (setup.warmUpSeconds() + 1) / 2));
+            source.ask("load " + Load.closed(setup.outstanding(), Load.SMALL, (setup.warmUpSeconds() + 1) / 2));
             measureBefore(source);
             measure("transfer", source, () -> {
                 first.ask("transfer " + second.ask("id"));
@@ -119,7 +121,7 @@ final class Disturbances {
     }
 
     private Load.Result run(MeasuredProcess source, Phase phase) throws IOException, InterruptedException {
-        source.ask("begin " + Load.closed(setup.outstanding(), LibraryRun.SMALL, Integer.MAX_VALUE));
+        source.ask("begin " + Load.closed(setup.outstanding(), Load.SMALL, Integer.MAX_VALUE));
         phase.run();
         return Load.Result.of(source.ask("end"));
     }

@@ -1,6 +1,7 @@
 package io.jangada.bench.group;
 
 import io.jangada.api.error.OverloadedException;
+import io.jangada.bench.measure.Load;
 import io.jangada.cli.load.Latencies;
 import io.jangada.cli.load.OpenLoop;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Unlike {@link OpenLoop}, it ends on time even if its thread cannot reach the rate. The latency begins with the
  * call.
  */
-final class Flood {
+public final class Flood {
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int CALLS_PER_CLOCK_READ = 64;
@@ -29,7 +30,7 @@ final class Flood {
 
     private Flood() {}
 
-    static Outcome run(Function<byte[], CompletableFuture<?>> target, Load load) {
+    public static Outcome run(Function<byte[], CompletableFuture<?>> target, Load load) {
         return new Flood().offer(target, load);
     }
 
@@ -76,15 +77,15 @@ final class Flood {
      * @param rejected the commands that ended with an {@link OverloadedException}
      * @param failed the commands that ended with another error
      */
-    record Outcome(long rejected, long failed, Load.Result served) {
+    public record Outcome(long rejected, long failed, Load.Result served) {
 
         /** Reads what {@link #toString} has written. */
-        static Outcome of(String text) {
+        public static Outcome of(String text) {
             String[] parts = text.split(" ", 3);
             return new Outcome(Long.parseLong(parts[0]), Long.parseLong(parts[1]), Load.Result.of(parts[2]));
         }
 
-        long offered() {
+        public long offered() {
             return rejected + failed + served.operations();
         }
 

@@ -1,5 +1,7 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.MeasuredProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +59,7 @@ final class HostCluster implements AutoCloseable {
         for (int host = 0; host < shares.size(); host++) {
             if (shares.get(host) > 0) {
                 MeasuredProcess process = cluster.nodes().get(host);
-                process.send("spread " + Load.closed(shares.get(host), LibraryRun.SMALL, seconds));
+                process.send("spread " + Load.closed(shares.get(host), Load.SMALL, seconds));
                 busy.add(process);
             }
         }

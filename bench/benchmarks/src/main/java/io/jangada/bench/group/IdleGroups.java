@@ -1,6 +1,8 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.BenchFolder;
+import io.jangada.bench.measure.MeasuredProcess;
+import io.jangada.bench.measure.Processes;
 import io.jangada.bench.report.Table;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.jangada.bench.group;
 
 import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
+import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.NodeProgram;
 import io.jangada.core.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The libraries that can be measured. All run with the same Java options. */
-enum Library {
+public enum Library {
     JANGADA("io.jangada.bench.group.JangadaNode", "io.jangada.bench.group.JangadaHost"),
     JRAFT("io.jangada.bench.others.JRaftNode", "io.jangada.bench.others.JRaftHost"),
     RATIS("io.jangada.bench.others.RatisNode", null),
@@ -39,8 +39,8 @@ enum Library {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the command that starts a node of this library, without the arguments of {@link NodeProgram}. */
-    List<String> command(int heapMebibytes, String... javaOptions) {
+    /** Returns the command that starts a node of this library, without the arguments of {@code NodeProgram}. */
+    public List<String> command(int heapMebibytes, String... javaOptions) {
         return command(nodeClass, heapMebibytes, javaOptions);
     }
 

@@ -1,7 +1,13 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.BenchFolder;
-import io.jangada.bench.group.Step.Section;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.Processes;
+import io.jangada.bench.measure.Step;
+import io.jangada.bench.measure.Step.Section;
+import io.jangada.bench.measure.SystemUnderTest;
+import io.jangada.bench.measure.Trial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -14,17 +20,13 @@ import java.util.Map;
  * @param openLoops whether the open loops follow the closed loops
  */
 record LibraryRun(Library library, int heapMebibytes, int warmUpSeconds, boolean openLoops) implements SystemUnderTest {
-    static final int SMALL = 256;
     static final int LARGE = 4_096;
 
     /** The load that the time of a sync limits. */
-    static final Step SINGLE = new Step(Section.CLOSED_LOOP, 1, SMALL);
+    static final Step SINGLE = new Step(Section.CLOSED_LOOP, 1, Load.SMALL);
 
     /** The load that the rate of the disk limits. */
     static final Step BULK = new Step(Section.CLOSED_LOOP, 256, LARGE);
-
-    /** Less than the limits of all libraries, the lowest of which is 4,096. */
-    static final int OPEN_LOOP_CLIENTS = 4_000;
 
     @Override
     public String title() {
@@ -42,15 +44,15 @@ record LibraryRun(Library library, int heapMebibytes, int warmUpSeconds, boolean
         long writtenBytes;
         try {
             try (Cluster cluster = Cluster.start(library.command(heapMebibytes), Cluster.NODES, folder)) {
-                Load first = Load.closed(1_024, SMALL, seconds);
+                Load first = Load.closed(1_024, Load.SMALL, seconds);
                 Measured cold = cluster.measure(first);
                 cluster.warmUp(warmUpSeconds - seconds);
                 settings = cluster.settings();
                 steps = measure(cluster, seconds);
-                steps.put(new Step(Section.COLD, first.clients(), SMALL), cold);
+                steps.put(new Step(Section.COLD, first.clients(), Load.SMALL), cold);
                 Processes processes = cluster.processes();
                 peakMebibytes = processes.peakMebibytes();
-                syncs = processes.syncsPerCommand(folder.resolve("syncs"), () -> cluster.run(Load.closed(1, SMALL, 1)));
+                syncs = processes.syncsPerCommand(folder.resolve("syncs"), () -> cluster.run(Load.closed(1, Load.SMALL, 1)));
                 commandBytes = cluster.commandBytes();
                 cluster.requireEqualNodes();
                 writtenBytes = processes.writtenBytes();
@@ -65,15 +67,15 @@ record LibraryRun(Library library, int heapMebibytes, int warmUpSeconds, boolean
     private Map<Step, Measured> measure(Cluster cluster, int seconds) throws IOException, InterruptedException {
         Map<Step, Measured> steps = new LinkedHashMap<>();
         List<Load> closed = List.of(
-                Load.closed(1, SMALL, seconds),
-                Load.closed(64, SMALL, seconds),
-                Load.closed(1_024, SMALL, seconds),
+                Load.closed(1, Load.SMALL, seconds),
+                Load.closed(64, Load.SMALL, seconds),
+                Load.closed(1_024, Load.SMALL, seconds),
                 Load.closed(256, LARGE, seconds));
         double peak = 0;
         for (Load load : closed) {
             Measured measured = cluster.measure(load);
             steps.put(new Step(Section.CLOSED_LOOP, load.clients(), load.bytes()), measured);
-            if (load.bytes() == SMALL) {
+            if (load.bytes() == Load.SMALL) {
                 peak = Math.max(peak, measured.result().perSecond());
             }
         }
@@ -82,7 +84,7 @@ record LibraryRun(Library library, int heapMebibytes, int warmUpSeconds, boolean
         }
         for (int percent : List.of(25, 50, 75, 90)) {
             Load load =
-                    new Load(OPEN_LOOP_CLIENTS, SMALL, (seconds + 1) / 2, Math.max(1, (long) (peak * percent / 100)));
+                    new Load(Load.OPEN_LOOP_CLIENTS, Load.SMALL, (seconds + 1) / 2, Math.max(1, (long) (peak * percent / 100)));
             steps.put(new Step(Section.OPEN_LOOP, percent), cluster.measure(load));
         }
         return steps;

@@ -1,6 +1,7 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.BenchFolder;
+import io.jangada.bench.measure.Load;
 import io.jangada.cli.load.Latencies;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;

@@ -2,6 +2,7 @@ package io.jangada.bench.group;
 
 import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
+import io.jangada.bench.measure.Load;
 import io.jangada.cli.load.ClosedLoop;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.SnapshotLimits;

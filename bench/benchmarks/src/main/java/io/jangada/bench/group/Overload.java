@@ -1,5 +1,7 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.report.Table;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,11 +38,11 @@ final class Overload {
     }
 
     private static List<@Nullable Object> measure(Cluster cluster, int factor, int seconds) throws IOException {
-        double peak = cluster.run(Load.closed(1_024, LibraryRun.SMALL, seconds)).perSecond();
+        double peak = cluster.run(Load.closed(1_024, Load.SMALL, seconds)).perSecond();
         MeasuredProcess leader = cluster.leader();
         long term = leader.number("term");
         // Queues need time to fill, so the flood lasts longer than other loads.
-        Load load = new Load(Integer.MAX_VALUE, LibraryRun.SMALL, 2 * seconds, (long) (factor * peak));
+        Load load = new Load(Integer.MAX_VALUE, Load.SMALL, 2 * seconds, (long) (factor * peak));
         Flood.Outcome outcome = Flood.Outcome.of(leader.ask("flood " + load));
         cluster.requireEqualNodes();
         Load.Result served = outcome.served();

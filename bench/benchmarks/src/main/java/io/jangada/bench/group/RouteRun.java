@@ -1,6 +1,10 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.BenchFolder;
+import io.jangada.bench.measure.Figure;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.report.Table;
 import io.jangada.remote.RemoteClient;
 import java.io.IOException;
@@ -62,11 +66,11 @@ record RouteRun(int heapMebibytes, int warmUpSeconds, int seconds, boolean follo
 
     private List<Row> measure(String name, Cluster cluster, Route route) throws IOException, InterruptedException {
         for (int second = 0; second < warmUpSeconds; second++) {
-            route.run(Load.closed(CLIENTS.get(second % CLIENTS.size()), LibraryRun.SMALL, 1));
+            route.run(Load.closed(CLIENTS.get(second % CLIENTS.size()), Load.SMALL, 1));
         }
         List<Row> rows = new ArrayList<>();
         for (int clients : CLIENTS) {
-            Load load = Load.closed(clients, LibraryRun.SMALL, seconds);
+            Load load = Load.closed(clients, Load.SMALL, seconds);
             rows.add(new Row(name, clients, cluster.processes().measure(() -> route.run(load))));
         }
         return rows;

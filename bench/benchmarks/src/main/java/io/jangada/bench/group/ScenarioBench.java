@@ -1,5 +1,6 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.Medians;
 import io.jangada.bench.report.Report;
 import io.jangada.bench.report.Table;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.Processes;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;

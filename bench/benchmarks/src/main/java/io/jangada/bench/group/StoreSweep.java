@@ -1,6 +1,9 @@
 package io.jangada.bench.group;
 
 import io.jangada.bench.BenchFolder;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.Processes;
 import io.jangada.bench.report.Table;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
@@ -109,7 +112,7 @@ final class StoreSweep {
     }
 
     private void overwrite(KeyValueStore store, int number) {
-        put(store, number, LibraryRun.SMALL);
+        put(store, number, Load.SMALL);
         if (++overwrites % PUTS_BETWEEN_COMPACTIONS == 0) {
             store.batchApplied(index, 1);
             KvResponse response =

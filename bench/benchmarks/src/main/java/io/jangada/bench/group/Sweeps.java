@@ -1,5 +1,9 @@
 package io.jangada.bench.group;
 
+import io.jangada.bench.measure.Figure;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.report.Table;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +39,7 @@ final class Sweeps {
     Table outstanding() throws IOException, InterruptedException {
         setup.withCluster(Cluster.NODES, List.of(), cluster -> {
             for (int clients : List.of(1, 8, 64, 256, 1_024, 8_192)) {
-                add(clients, measure(cluster, clients, LibraryRun.SMALL));
+                add(clients, measure(cluster, clients, Load.SMALL));
             }
         });
         return table("Commands in progress", "", "in progress");
@@ -44,7 +48,7 @@ final class Sweeps {
     Table members() throws IOException, InterruptedException {
         for (int members : List.of(1, 3, 5, 7)) {
             setup.withCluster(members, List.of(), cluster -> {
-                Measured measured = measure(cluster, CLIENTS, LibraryRun.SMALL);
+                Measured measured = measure(cluster, CLIENTS, Load.SMALL);
                 add(members, measured, measured.cpuSecondsPer100000() / members);
             });
         }

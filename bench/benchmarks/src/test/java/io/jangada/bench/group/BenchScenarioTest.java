@@ -2,6 +2,8 @@ package io.jangada.bench.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.report.Table;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

@@ -2,6 +2,7 @@ package io.jangada.bench.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.bench.measure.BenchedNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

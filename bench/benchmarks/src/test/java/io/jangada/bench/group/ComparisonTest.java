@@ -2,7 +2,12 @@ package io.jangada.bench.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.bench.group.Step.Section;
+import io.jangada.bench.measure.Load;
+import io.jangada.bench.measure.Measured;
+import io.jangada.bench.measure.RuntimeWork;
+import io.jangada.bench.measure.Step;
+import io.jangada.bench.measure.Step.Section;
+import io.jangada.bench.measure.Trial;
 import io.jangada.bench.report.Chart;
 import io.jangada.bench.report.Chart.Point;
 import io.jangada.bench.report.Table;

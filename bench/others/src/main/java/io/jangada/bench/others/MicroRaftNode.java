@@ -1,8 +1,8 @@
 package io.jangada.bench.others;
 
-import io.jangada.bench.group.BenchedNode;
 import io.jangada.bench.group.CommandCount;
-import io.jangada.bench.group.NodeProgram;
+import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.NodeProgram;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;

@@ -1,8 +1,8 @@
 package io.jangada.bench.others;
 
-import io.jangada.bench.group.BenchedNode;
 import io.jangada.bench.group.CommandCount;
-import io.jangada.bench.group.NodeProgram;
+import io.jangada.bench.measure.BenchedNode;
+import io.jangada.bench.measure.NodeProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.jangada.transport.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.GroupId;
 import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
@@ -16,7 +17,6 @@ import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.TransferNotice;
-import io.jangada.core.model.GroupId;
 import io.jangada.core.model.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

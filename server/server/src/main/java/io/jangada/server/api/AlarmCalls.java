@@ -7,6 +7,8 @@ import io.jangada.etcd.rpc.AlarmType;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
+import io.jangada.server.api.call.UnaryCall;
+import io.jangada.server.api.message.UnknownEnumValueException;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ActiveAlarms;
 import java.util.List;

@@ -5,10 +5,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.CallAccess;
 import io.jangada.server.cluster.ClusterView;
-import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
+import io.jangada.server.rpc.IncomingCall;
 
 /** The checks that each call passes before its service: credentials, metadata, alarms and the rules for learners. */
 final class CallChecks implements ServerInterceptor {

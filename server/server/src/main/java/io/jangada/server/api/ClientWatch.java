@@ -6,6 +6,8 @@ import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
+import io.jangada.server.api.message.ByteStrings;
+import io.jangada.server.api.message.EventEncoder;
 import io.jangada.server.auth.StandingPermission;
 import java.util.List;
 import java.util.function.Consumer;

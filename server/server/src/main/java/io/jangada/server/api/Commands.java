@@ -14,6 +14,8 @@ import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.ActiveAlarms;

@@ -23,6 +23,15 @@ import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
 import io.jangada.server.api.WaitingLine.Place;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.api.call.ClientStream;
+import io.jangada.server.api.call.OpenStreams;
+import io.jangada.server.api.call.StoreReads;
+import io.jangada.server.api.call.UnaryCall;
+import io.jangada.server.api.message.ByteStrings;
+import io.jangada.server.api.message.EtcdHeaders;
+import io.jangada.server.api.message.GrpcErrors;
+import io.jangada.server.api.message.ResponseEncoder;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
@@ -220,7 +229,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
         /** Reads the leader on another thread. One read at a time keeps the responses in order. */
         @Override
-        void ready() {
+        public void ready() {
             if (!changed || reading || !isReady()) {
                 return;
             }
@@ -280,7 +289,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         }
 
         @Override
-        void close() {
+        public void close() {
             changes.close();
         }
     }

@@ -7,6 +7,9 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.api.call.ClientStream;
+import io.jangada.server.api.call.OpenStreams;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.LeaderWatch;
@@ -74,7 +77,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
         }
 
         @Override
-        void ready() {
+        public void ready() {
             if (!isReady()) {
                 // This method is called again when the client has received the previous status.
                 return;
@@ -93,7 +96,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
         }
 
         @Override
-        void close() {
+        public void close() {
             leader.forget(update);
         }
     }

@@ -2,6 +2,7 @@ package io.jangada.server.api;
 
 import io.jangada.kv.StoreUsage;
 import io.jangada.kv.UsageQuery;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.RegularCheck;
 import io.jangada.server.net.ServerError;

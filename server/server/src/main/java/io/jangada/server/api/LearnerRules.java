@@ -6,8 +6,8 @@ import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.StatusRequest;
-import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
+import io.jangada.server.rpc.IncomingCall;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -17,6 +17,13 @@ import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.api.call.OpenStreams;
+import io.jangada.server.api.call.RequestStream;
+import io.jangada.server.api.call.StoreReads;
+import io.jangada.server.api.call.UnaryCall;
+import io.jangada.server.api.message.ByteStrings;
+import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
@@ -146,7 +153,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
 
         @Override
-        void handle(LeaseKeepAliveRequest request) {
+        public void handle(LeaseKeepAliveRequest request) {
             long id = request.getID();
             CompletableFuture<Renewal> renewing = renewIfPermitted(id);
             pending++;
@@ -176,17 +183,17 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
 
         @Override
-        boolean canReceive() {
+        public boolean canReceive() {
             return pending < MAX_PENDING;
         }
 
         @Override
-        boolean isDone() {
+        public boolean isDone() {
             return pending == 0;
         }
 
         @Override
-        void close() {
+        public void close() {
             // Pending renewals are shared with other streams, so they continue.
         }
     }

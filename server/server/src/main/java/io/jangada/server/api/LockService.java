@@ -9,6 +9,9 @@ import io.jangada.etcd.lock.UnlockResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.DeleteRangeRequest;
+import io.jangada.server.api.call.UnaryCall;
+import io.jangada.server.api.message.ByteStrings;
+import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.config.ServerLimits;
 
 /** The Lock service: locks that end with the lease of their owner. */

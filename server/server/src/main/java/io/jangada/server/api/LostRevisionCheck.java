@@ -1,5 +1,6 @@
 package io.jangada.server.api;
 
+import io.jangada.server.api.call.Backend;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;

@@ -2,8 +2,8 @@ package io.jangada.server.api;
 
 import io.grpc.Status;
 import io.jangada.server.cluster.LeaderWatch;
-import io.jangada.server.net.IncomingCall;
 import io.jangada.server.net.ServerError;
+import io.jangada.server.rpc.IncomingCall;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,8 @@ import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.admin.UsageResponse;
 import io.jangada.kv.StoreUsage;
 import io.jangada.kv.UsageQuery;
+import io.jangada.server.api.message.ByteStrings;
+import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.net.ExplainedException;
 
 /** Converts the messages of the call {@code Admin/Usage}. */

@@ -16,6 +16,8 @@ import io.jangada.kv.model.RangeRequest.SortTarget;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.kv.watch.Watch;
 import io.jangada.kv.watch.WatchBatch;
+import io.jangada.server.api.call.ReadPool;
+import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
@@ -123,7 +125,7 @@ final class WaitingLine {
         return store.range(count).count() > SHORT_LINE_KEYS ? threads.large() : threads.small();
     }
 
-    /** Returns the first key in the line, or null. The meter is that of {@link StoreReads}. */
+    /** Returns the first key in the line, or null. The meter is that of {@code StoreReads}. */
     @Nullable
     KeyValue first(Bytes prefix, LongConsumer meter) {
         return one(prefix, SortOrder.ASCEND, 0, meter);

@@ -11,6 +11,10 @@ import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.watch.WatchBatch;
 import io.jangada.server.api.ClientWatch.Changes;
+import io.jangada.server.api.call.OpenStreams;
+import io.jangada.server.api.call.RequestStream;
+import io.jangada.server.api.message.GoStatus;
+import io.jangada.server.api.message.GrpcErrors;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.auth.StandingPermission;
 import io.jangada.server.net.ClientBudget.Use;
@@ -89,7 +93,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     @Override
-    void handle(WatchRequest request) {
+    public void handle(WatchRequest request) {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
@@ -104,12 +108,12 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     @Override
-    boolean canReceive() {
+    public boolean canReceive() {
         return unfinished == null;
     }
 
     @Override
-    boolean isDone() {
+    public boolean isDone() {
         return watches.isEmpty() && progressRequestedAt == 0;
     }
 
@@ -252,7 +256,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     @Override
-    void ready() {
+    public void ready() {
         if (!awaitsTurn) {
             awaitsTurn = true;
             call().turns().start(this::deliverQueued);
@@ -463,7 +467,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     @Override
-    void close() {
+    public void close() {
         if (progressReports != null) {
             progressReports.cancel(false);
         }

@@ -1,6 +1,6 @@
 package io.jangada.server.auth;
 
-import io.jangada.server.net.IncomingCall;
+import io.jangada.server.rpc.IncomingCall;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;

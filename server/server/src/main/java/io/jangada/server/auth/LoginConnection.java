@@ -1,6 +1,6 @@
 package io.jangada.server.auth;
 
-import io.jangada.server.net.IncomingCall;
+import io.jangada.server.rpc.IncomingCall;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import java.util.concurrent.atomic.AtomicReference;

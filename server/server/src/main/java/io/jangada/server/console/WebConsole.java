@@ -1,13 +1,13 @@
 package io.jangada.server.console;
 
 import io.jangada.kv.KeyValueStore;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.RegularCheck;
 import io.jangada.server.config.SecuritySettings;
 import io.jangada.server.net.Exchange;
-import io.jangada.server.net.JsonGateway;
 import io.jangada.server.net.Response;
 import io.jangada.server.observe.ServerActivity;
+import io.jangada.server.rpc.JsonGateway;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;

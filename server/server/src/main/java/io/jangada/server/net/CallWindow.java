@@ -7,7 +7,7 @@ import java.util.Set;
  * Limits how many calls of one connection are in a stage at the same time. Further ones wait in their order, so a
  * client with many calls delays its own ones more than those of others. Used on the event loop of the connection.
  */
-final class CallWindow {
+public final class CallWindow {
     private final Turns turns;
     private final Set<Runnable> waiting = new LinkedHashSet<>();
     private int running;
@@ -17,7 +17,7 @@ final class CallWindow {
     }
 
     /** Starts a call now, or when fewer than {@code size} calls run. */
-    void add(Runnable start, int size) {
+    public void add(Runnable start, int size) {
         if (waiting.isEmpty() && running < size) {
             running++;
             start.run();
@@ -27,12 +27,12 @@ final class CallWindow {
     }
 
     /** Returns whether a call has not got its place yet. */
-    boolean isWaiting(Runnable start) {
+    public boolean isWaiting(Runnable start) {
         return waiting.contains(start);
     }
 
     /** Removes a call that was added, and starts waiting ones until {@code size} calls run. */
-    void remove(Runnable start, int size) {
+    public void remove(Runnable start, int size) {
         running -= waiting.remove(start) ? 0 : 1;
         for (; !waiting.isEmpty() && running < size; running++) {
             Runnable next = waiting.iterator().next();

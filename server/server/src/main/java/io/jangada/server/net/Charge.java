@@ -122,7 +122,7 @@ public final class Charge implements AutoCloseable {
     }
 
     /** Gives the next wait for memory its full time. */
-    void resetAge() {
+    public void resetAge() {
         synchronized (budget) {
             age = 0;
         }
@@ -203,7 +203,7 @@ public final class Charge implements AutoCloseable {
     }
 
     /** Charges the current memory for work once more, until the work is done. The caller releases its own part. */
-    void keepWorkUntil(CompletionStage<?> done) {
+    public void keepWorkUntil(CompletionStage<?> done) {
         synchronized (budget) {
             addUntil(done, closed ? 0 : holdings.of(Use.WORK) - unsentBytes);
         }

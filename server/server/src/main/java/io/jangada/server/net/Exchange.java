@@ -86,11 +86,11 @@ public abstract class Exchange {
         return charge;
     }
 
-    final Turns turns() {
+    public final Turns turns() {
         return connection.turns();
     }
 
-    final CallWindow calls() {
+    public final CallWindow calls() {
         return connection.calls();
     }
 

@@ -14,9 +14,9 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange in a stream of an HTTP/2 connection. */
-final class Http2Exchange extends Exchange {
+public final class Http2Exchange extends Exchange {
     /** The content that fits into one frame, whatever the settings of the client are. */
-    static final int SMALL_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
+    public static final int SMALL_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
     /**
      * The large requests that a connection receives at the same time. Clients send all their requests at the same
@@ -65,7 +65,7 @@ final class Http2Exchange extends Exchange {
     }
 
     /** Lets the request last for any time. Its listener must pass the received bytes to {@link #consumed}. */
-    void expectStream() {
+    public void expectStream() {
         smallBytesLeft = Long.MAX_VALUE;
         stopReceiving();
     }
@@ -90,7 +90,7 @@ final class Http2Exchange extends Exchange {
     }
 
     /** Returns whether the whole request has arrived. While the listener receives a part, it is the last one then. */
-    boolean isReceived() {
+    public boolean isReceived() {
         return received;
     }
 
@@ -108,13 +108,12 @@ final class Http2Exchange extends Exchange {
     }
 
     /** Returns the TLS session of the connection, or null. */
-    @Nullable
-    SSLSession tlsSession() {
+    public @Nullable SSLSession tlsSession() {
         return session.tlsSession();
     }
 
     /** Returns the headers of the request. */
-    Http2Headers headers() {
+    public Http2Headers headers() {
         return headers;
     }
 
@@ -147,7 +146,7 @@ final class Http2Exchange extends Exchange {
     }
 
     /** Sends headers or trailers. */
-    ChannelFuture write(Http2Headers part, boolean last) {
+    public ChannelFuture write(Http2Headers part, boolean last) {
         if (ended || closed) {
             return session.channel().newSucceededFuture();
         }
@@ -166,7 +165,7 @@ final class Http2Exchange extends Exchange {
      * Sends a whole response with at most {@link #SMALL_BYTES} of content. Headers and trailers must be short
      * constants.
      */
-    void writeSmall(Http2Headers first, byte[] content, Http2Headers trailers) {
+    public void writeSmall(Http2Headers first, byte[] content, Http2Headers trailers) {
         if (received && !ended && session.canBatch(stream, content.length)) {
             ended = true;
             session.writeInBatch(stream, first, content, trailers);
@@ -207,7 +206,7 @@ final class Http2Exchange extends Exchange {
     }
 
     /** Lets the client send this many more bytes of a {@linkplain #expectStream stream}. */
-    void consumed(int bytes) {
+    public void consumed(int bytes) {
         if (!closed) {
             session.consumed(stream, bytes);
         }

@@ -28,7 +28,7 @@ public final class Turns {
     }
 
     /** Runs a task after the waiting ones, but not before this method returns. */
-    void add(Runnable task) {
+    public void add(Runnable task) {
         tasks.add(task);
         schedule();
     }

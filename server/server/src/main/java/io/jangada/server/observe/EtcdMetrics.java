@@ -8,7 +8,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.kv.AppliedCounts;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.api.ApiVersion;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.ClusterRequests;
 import java.util.Map;
 

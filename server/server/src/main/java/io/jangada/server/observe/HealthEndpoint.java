@@ -3,7 +3,7 @@ package io.jangada.server.observe;
 import com.google.gson.JsonObject;
 import io.jangada.api.NodeStatus;
 import io.jangada.kv.model.Alarm;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import io.jangada.server.net.ServerError;

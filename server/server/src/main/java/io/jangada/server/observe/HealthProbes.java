@@ -1,7 +1,7 @@
 package io.jangada.server.observe;
 
 import io.jangada.core.model.Damage;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import io.jangada.server.net.ServerError;

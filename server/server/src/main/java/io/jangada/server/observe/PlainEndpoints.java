@@ -2,7 +2,7 @@ package io.jangada.server.observe;
 
 import com.google.gson.JsonObject;
 import io.jangada.server.api.ApiVersion;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.jangada.server.observe;
 import io.jangada.api.NodeStatus;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.RangeRequest;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;

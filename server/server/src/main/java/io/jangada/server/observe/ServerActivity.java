@@ -2,7 +2,7 @@ package io.jangada.server.observe;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.measure.CallCounts;
 import io.jangada.server.measure.DurationCounts;
 import io.jangada.server.measure.DurationHistogram;

@@ -9,7 +9,7 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.kv.model.Alarm;
-import io.jangada.server.api.Backend;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.config.ProductVersion;
 import io.jangada.server.net.ClientBudget;

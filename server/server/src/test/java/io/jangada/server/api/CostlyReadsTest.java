@@ -34,6 +34,7 @@ import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.LeaseGrantRequest;
 import io.jangada.kv.model.Permission;
+import io.jangada.server.api.call.ReadPool;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

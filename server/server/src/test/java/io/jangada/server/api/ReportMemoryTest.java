@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.ClientPort;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.config.ClientListeners;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.HttpUrl;

@@ -12,6 +12,7 @@ import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Permission;
+import io.jangada.server.api.call.TimedCall;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

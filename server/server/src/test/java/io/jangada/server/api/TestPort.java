@@ -11,6 +11,8 @@ import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.server.ClientPort;
+import io.jangada.server.api.call.Backend;
+import io.jangada.server.api.call.ReadPool;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Tokens;
 import io.jangada.server.cluster.ClusterFeature;

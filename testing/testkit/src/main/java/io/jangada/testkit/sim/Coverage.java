@@ -39,9 +39,8 @@ public final class Coverage {
                 (self, method, arguments) -> forward(target, method, arguments));
     }
 
-    /** Calls a method and records it if it succeeds. The target of a static method is null. */
-    @Nullable
-    Object forward(@Nullable Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+    /** Calls a method and records it if it succeeds. */
+    private @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
         Object result;
         try {
             result = method.invoke(target, arguments);

@@ -1,7 +1,7 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.testkit.sim.store.DiskDamager;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -17,9 +17,6 @@ public record DiskDecay(
     /** No damage. */
     public static final DiskDecay NONE = new DiskDecay(Set.of(), 0, 0, 0);
 
-    private static final List<Harm> AT_REST =
-            List.of(Harm.BIT, Harm.NOISE, Harm.ZEROS, Harm.LOST_WRITE, Harm.LATENT_ERROR, Harm.MISDIRECTED_WRITE);
-
     public DiskDecay {
         kinds = Set.copyOf(kinds);
     }
@@ -32,7 +29,7 @@ public record DiskDecay(
     static DiskDecay draw(SimRandom chance, boolean hasSnapshots) {
         Set<Harm> kinds = EnumSet.noneOf(Harm.class);
         while (kinds.isEmpty()) {
-            for (Harm kind : AT_REST) {
+            for (Harm kind : DiskDamager.AT_REST) {
                 if (chance.chance(0.5)) {
                     kinds.add(kind);
                 }
@@ -46,18 +43,5 @@ public record DiskDecay(
                 0.3 + 0.7 * chance.unit(),
                 chance.chance(0.5) ? 0.02 * chance.unit() : 0.1 * chance.unit(),
                 chance.chance(0.7) ? 0.8 + 0.2 * chance.unit() : 0);
-    }
-
-    boolean isNone() {
-        return kinds.isEmpty();
-    }
-
-    boolean ruinsSnapshots() {
-        return kinds.contains(Harm.RUINED_SNAPSHOT);
-    }
-
-    /** Returns the kinds that hit single sectors, in a fixed order, which keeps runs reproducible. */
-    List<Harm> inOrder() {
-        return AT_REST.stream().filter(kinds::contains).toList();
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
+import io.jangada.testkit.sim.world.Plans;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -97,12 +98,6 @@ public record FaultPlan(
         return faults.contains(fault);
     }
 
-    /** Returns the minimum duration of a leader's lease on any clock. */
-    long leaseNanos() {
-        long byItsClock = timing.electionTimeoutMinNanos() / 100 * (100 - operations.clockDriftPercent());
-        return byItsClock - byItsClock / 1_000_000 * clockDriftPpm;
-    }
-
     /** Returns the plan that {@link Simulation#run} uses for this seed. */
     public static FaultPlan of(long seed) {
         return draw(new SimRandom(seed).fork("plan"));
@@ -179,31 +174,7 @@ public record FaultPlan(
         Timing timing = Timing.ofMillis(heartbeat, 5 * heartbeat, 8 * heartbeat);
         FaultPlan drawn = draw(chance, chance.pick(List.of(2, 3, 3, 3, 3, 3, 3, 4)), timing);
         FaultPlan plan = chance.chance(1 / 3.0) ? decaying(drawn, chance) : drawn;
-        return plan.with(plan.operations.onHosts(), plan.chaosNanos * 2 / 5, plan.thinkNanos * 4);
-    }
-
-    /** Returns this plan with other operations. */
-    FaultPlan with(Operations other) {
-        return with(other, chaosNanos, thinkNanos);
-    }
-
-    private FaultPlan with(Operations otherOperations, long otherChaosNanos, long otherThinkNanos) {
-        return new FaultPlan(
-                nodes,
-                timing,
-                limits,
-                faults,
-                network,
-                disk,
-                faultIntervalNanos,
-                otherChaosNanos,
-                clockDriftPpm,
-                clients,
-                keys,
-                otherThinkNanos,
-                maxPayloadBytes,
-                otherOperations,
-                decay);
+        return Plans.with(plan, plan.operations.onHosts(), plan.chaosNanos * 2 / 5, plan.thinkNanos * 4);
     }
 
     private static Timing drawTiming(SimRandom chance) {
@@ -290,6 +261,6 @@ public record FaultPlan(
                 + " ms, faults " + new TreeSet<>(faults) + ", "
                 + operations.spares() + " spares, snapshots after " + operations.snapshotEntries()
                 + " entries, activities "
-                + new TreeSet<>(operations.activities()) + (decay.isNone() ? "" : ", " + decay);
+                + new TreeSet<>(operations.activities()) + (decay.kinds().isEmpty() ? "" : ", " + decay);
     }
 }

@@ -5,14 +5,13 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
-import io.jangada.core.config.Limits;
-import io.jangada.core.config.Timing;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
 import io.jangada.storage.PortableSnapshot;
+import io.jangada.testkit.sim.world.Plans;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -52,25 +51,15 @@ public final class LocalNodeProcess implements SimProcess {
 
     /** Starts the production node on this machine. */
     public static SimProcess start(Machine machine) {
-        Duration timeout = requestTimeout(machine.config().timing());
+        Duration timeout = Plans.requestTimeout(machine.config().timing());
         int entries = machine.snapshotEntries();
         SnapshotPolicy policy = entries == 0 ? SnapshotPolicy.ON_REQUEST : new SnapshotPolicy(entries, Long.MAX_VALUE);
-        int capacity = hasLargeInbox(machine.config().limits()) ? LARGE_INBOX_CAPACITY : INBOX_CAPACITY;
+        int capacity = Plans.hasLargeInbox(machine.config().limits()) ? LARGE_INBOX_CAPACITY : INBOX_CAPACITY;
         NodeConfig config = new NodeConfig(machine.config(), GroupId.FIRST, timeout, capacity, MAX_UNAPPLIED, policy);
         LocalNode.Ports ports =
                 new LocalNode.Ports(machine.storage(), machine.snapshots(), machine.transport(), machine.clock());
         return new LocalNodeProcess(
                 LocalNode.assemble(config, ports, machine.stateMachine(), machine.seed()), machine.snapshots());
-    }
-
-    /** Returns the timeout of the requests that have none of their own. */
-    static Duration requestTimeout(Timing timing) {
-        return Duration.ofNanos(4 * timing.electionTimeoutMaxNanos());
-    }
-
-    /** Returns whether a node with these limits can queue thousands of commands. */
-    static boolean hasLargeInbox(Limits limits) {
-        return limits.equals(Limits.DEFAULT);
     }
 
     private Worker worker(Part part) {

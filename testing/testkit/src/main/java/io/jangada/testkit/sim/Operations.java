@@ -38,13 +38,6 @@ public record Operations(
         return activities.contains(activity);
     }
 
-    /** Draws the snapshot settings of a further group on hosts. Some groups keep their entries for the whole run. */
-    static Operations ofFurtherGroup(SimRandom chance) {
-        SnapshotLimits limits = new SnapshotLimits(chance.pick(List.of(0L, 3L, 10L)), 256, 1_000_000);
-        int entries = chance.chance(0.3) ? 1_000 : (int) chance.between(5, 20);
-        return new Operations(Set.of(), 0, Long.MAX_VALUE, entries, chance.below(400), limits, 10, false);
-    }
-
     /** Returns these operations on hosts, with one or two spare hosts for moves. */
     Operations onHosts() {
         Set<Activity> more = EnumSet.of(Activity.HOSTS, Activity.INCARNATIONS);

@@ -8,6 +8,15 @@ import io.jangada.testkit.history.Budget;
 import io.jangada.testkit.history.CheckResult;
 import io.jangada.testkit.history.LinearizabilityChecker;
 import io.jangada.testkit.history.RegisterModel;
+import io.jangada.testkit.sim.driver.DeposedLeaderReads;
+import io.jangada.testkit.sim.driver.Ending;
+import io.jangada.testkit.sim.driver.FaultInjector;
+import io.jangada.testkit.sim.driver.FurtherGroups;
+import io.jangada.testkit.sim.driver.SimOperator;
+import io.jangada.testkit.sim.node.SimClients;
+import io.jangada.testkit.sim.node.SimNetwork;
+import io.jangada.testkit.sim.node.SimNode;
+import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,13 +127,10 @@ public final class Simulation {
                         world.checks().committed(),
                         world.checks().acknowledgements(),
                         clients.reads());
+        SimStats stats = new SimStats(world.stats());
+        Trace trace = new Trace(world.trace());
         return new SimReport(
-                seed,
-                world.plan().summary(),
-                world.checks().violation(),
-                world.stats(),
-                world.trace().hash(),
-                world.trace().lines());
+                seed, world.plan().summary(), world.checks().violation(), stats, trace.hash(), trace.lines());
     }
 
     private void fail(String promise, String message) {

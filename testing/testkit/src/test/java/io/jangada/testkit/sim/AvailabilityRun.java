@@ -2,6 +2,8 @@ package io.jangada.testkit.sim;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.sim.node.SimNode;
+import io.jangada.testkit.sim.world.SimWorld;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

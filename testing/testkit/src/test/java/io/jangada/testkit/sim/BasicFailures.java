@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static io.jangada.testkit.sim.CalmGroup.NODES;
 
+import io.jangada.testkit.sim.node.SimNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -13,6 +13,8 @@ import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogView;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.disk.Survival;
+import io.jangada.testkit.sim.store.DiskDamager;
+import io.jangada.testkit.sim.store.SharedLogTables;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

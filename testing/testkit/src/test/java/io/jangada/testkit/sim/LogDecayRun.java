@@ -36,6 +36,10 @@ import io.jangada.core.step.Event;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.sim.store.DiskDamager;
+import io.jangada.testkit.sim.store.NodeDisk;
+import io.jangada.testkit.sim.world.Counts;
+import io.jangada.testkit.sim.world.Plans;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +76,7 @@ final class LogDecayRun {
     private final NodeDisk disk;
     private final RaftConfig config;
     private final double damageProbability;
-    private final SimStats stats = new SimStats();
+    private final Counts stats = new Counts();
     private final @Nullable List<String> trace;
     /** The indexes of the follower's snapshots. */
     private final TreeSet<Long> snapshots = new TreeSet<>();
@@ -94,7 +98,7 @@ final class LogDecayRun {
         this.chance = new SimRandom(seed).fork("log");
         this.leaders = new ModelLeaders(chance.fork("leaders"));
         this.disk =
-                new NodeDisk(SELF, chance.fork("disk"), FaultPlan.decaying(seed).with(Operations.NONE));
+                new NodeDisk(SELF, chance.fork("disk"), Plans.with(FaultPlan.decaying(seed), Operations.NONE));
         SnapshotLimits limits = SnapshotLimits.DEFAULT.withTrailingEntries(chance.pick(List.of(0L, 0L, 3L, 10L)));
         this.config =
                 new RaftConfig(SELF, ModelLeaders.MEMBERS, Timing.DEFAULT, Limits.DEFAULT, limits, Options.DEFAULT);
@@ -112,7 +116,7 @@ final class LogDecayRun {
         } catch (IOException | RuntimeException e) {
             violation = new SafetyViolation("NoFailure", "the follower fails: " + e);
         }
-        return new Outcome(violation, run.stats, run.trace == null ? List.of() : run.trace);
+        return new Outcome(violation, run.new SimStats(stats), run.trace == null ? List.of() : run.trace);
     }
 
     private void run() throws IOException {

@@ -9,6 +9,8 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.testkit.sim.node.SimNode;
+import io.jangada.testkit.sim.world.AnnouncedVersion;
 import java.util.concurrent.CompletableFuture;
 
 /** The scripts of the {@link LastingFailure}s that hit membership changes. */

@@ -2,6 +2,7 @@ package io.jangada.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.testkit.sim.world.DriftingClock;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -7,6 +7,10 @@ import io.jangada.api.ReadLevel;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.model.EntryType;
 import io.jangada.testkit.history.HistoryRecorder;
+import io.jangada.testkit.sim.node.ObservedProcess;
+import io.jangada.testkit.sim.node.SimNode;
+import io.jangada.testkit.sim.node.SimRestores;
+import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -121,8 +125,8 @@ final class StateFailures {
             failAtNextEntry(process);
         } else {
             // SimRestores reports the end of the backup as a critical moment.
-            world.criticalMoments().addListener(node -> {
-                if (node == leader && node.leads()) {
+            world.criticalMoments().addListener(id -> {
+                if (id.equals(leader.id()) && leader.leads()) {
                     failAtNextEntry(process);
                 }
             });

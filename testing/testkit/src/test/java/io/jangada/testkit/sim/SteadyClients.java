@@ -4,6 +4,12 @@ import static io.jangada.testkit.sim.CalmGroup.MILLI;
 
 import io.jangada.api.ReadLevel;
 import io.jangada.core.model.NodeId;
+import io.jangada.testkit.sim.node.ObservedProcess;
+import io.jangada.testkit.sim.node.SimNode;
+import io.jangada.testkit.sim.state.SimCommand;
+import io.jangada.testkit.sim.state.SimStateMachine;
+import io.jangada.testkit.sim.world.Plans;
+import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +38,7 @@ final class SteadyClients {
         this.world = world;
         this.processes = processes;
         this.payloadBytes = payloadBytes;
-        this.requestTimeout = LocalNodeProcess.requestTimeout(world.plan().timing());
+        this.requestTimeout = Plans.requestTimeout(world.plan().timing());
     }
 
     void start(SimNode node, SimRandom pauses) {

@@ -9,6 +9,7 @@ import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.session.SessionCommand;
 import io.jangada.session.SessionFormatException;
+import io.jangada.testkit.sim.state.SimCommand;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** A node with a bug in one of the calls that {@link SimApplication} makes. */
+/** A node with a bug in one of the calls that {@code SimApplication} makes. */
 final class WrongCallsNode extends ForwardingNode<Long> {
     private final PlantedBug bug;
     /** Completes when the commands for which a barrier waits have ended. */

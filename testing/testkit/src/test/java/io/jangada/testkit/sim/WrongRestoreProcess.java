@@ -7,6 +7,7 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.RaftStatus;
+import io.jangada.testkit.sim.node.SimClients;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

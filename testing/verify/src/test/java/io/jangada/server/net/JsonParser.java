@@ -1,6 +1,7 @@
 package io.jangada.server.net;
 
 import io.grpc.MethodDescriptor;
+import io.jangada.server.rpc.JsonRequests;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

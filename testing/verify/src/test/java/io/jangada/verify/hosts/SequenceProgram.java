@@ -2,11 +2,11 @@ package io.jangada.verify.hosts;
 
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.config.SnapshotLimits;
-import io.jangada.core.model.GroupId;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
 import java.io.IOException;

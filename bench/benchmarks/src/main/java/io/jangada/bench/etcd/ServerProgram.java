@@ -1,0 +1,60 @@
+package io.jangada.bench.etcd;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * A program with the flags and the API of etcd: etcd itself, or the server of Jangada.
+ *
+ * @param title the name in the report
+ * @param program the path or the name of the program
+ * @param javaOptions options for the server of Jangada; may be empty
+ */
+public record ServerProgram(String title, String program, String javaOptions) {
+    public static final String ETCD = "etcd";
+
+    /** By default, etcd stops accepting writes at 2 GiB, which a fast machine reaches. */
+    static final long QUOTA_BYTES = 8L << 30;
+
+    private static final String QUOTA_FLAG = "--quota-backend-bytes";
+
+    /** The system property with the path of {@code bin/etcd}, set by the start script. */
+    private static final String JANGADA = "jangada.bench.server";
+
+    public static ServerProgram etcd() {
+        return new ServerProgram(ETCD, ETCD, "");
+    }
+
+    public static ServerProgram jangada(String javaOptions) {
+        return new ServerProgram("jangada server", System.getProperty(JANGADA, "bin/etcd"), javaOptions);
+    }
+
+    List<String> command(long quotaBytes) {
+        return List.of("env", "JANGADA_JAVA_OPTS=" + javaOptions, program, QUOTA_FLAG, Long.toString(quotaBytes));
+    }
+
+    /** Returns the version and the flags for the report. Call this before the program is measured. */
+    String settings(long quotaBytes) throws IOException, InterruptedException {
+        String version = version();
+        String name = program.equals(ETCD) ? version : "this version";
+        return (name + ", defaults and " + QUOTA_FLAG + " " + quotaBytes + " " + javaOptions).strip();
+    }
+
+    /** Returns the first line of {@code --version}. For Jangada, this also builds the server if necessary. */
+    private String version() throws IOException, InterruptedException {
+        Process process;
+        try {
+            process = new ProcessBuilder(program, "--version")
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+        } catch (IOException e) {
+            throw new IOException("Cannot start '" + program + "'. Install it, or leave it out of --compare.", e);
+        }
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException("'" + program + " --version' has failed");
+        }
+        return output.lines().findFirst().orElse("unknown version");
+    }
+}

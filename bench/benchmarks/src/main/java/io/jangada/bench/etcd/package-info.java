@@ -1,0 +1,5 @@
+/** Measures servers with the API of etcd. */
+@NullMarked
+package io.jangada.bench.etcd;
+
+import org.jspecify.annotations.NullMarked;

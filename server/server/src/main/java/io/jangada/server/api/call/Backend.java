@@ -1,0 +1,37 @@
+package io.jangada.server.api.call;
+
+import io.jangada.api.RaftNode;
+import io.jangada.core.config.Timing;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.server.auth.AccessControl;
+import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.DamageWatch;
+import io.jangada.server.cluster.LeaderWatch;
+import io.jangada.server.cluster.LocalMember;
+import io.jangada.server.cluster.MembershipRequests;
+import io.jangada.server.config.ServerLimits;
+import io.jangada.server.net.ClientBudget;
+import java.time.Instant;
+
+/**
+ * The objects that the services use to access the node and its store.
+ *
+ * @param restoredAt the time of the last restore or recovery that has not raised the revision, or the epoch
+ */
+public record Backend(
+        RaftNode<KvResponse> node,
+        KeyValueStore store,
+        ClusterView clusterView,
+        LeaderWatch watch,
+        DamageWatch damage,
+        ClusterRequests<KvResponse> requests,
+        MembershipRequests membership,
+        ReadPool readPool,
+        AccessControl access,
+        ServerLimits limits,
+        ClientBudget budget,
+        Timing timing,
+        Instant restoredAt)
+        implements LocalMember {}

@@ -1,0 +1,238 @@
+package io.jangada.server.api.call;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
+import io.grpc.Status;
+import io.jangada.etcd.rpc.RangeResponse;
+import io.jangada.etcd.rpc.RangeStreamResponse;
+import io.jangada.etcd.rpc.ResponseHeader;
+import io.jangada.kv.model.KeyValue;
+import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.model.RangeScan;
+import io.jangada.server.api.message.GrpcErrors;
+import io.jangada.server.api.message.ResponseEncoder;
+import io.jangada.server.net.ExplainedException;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
+import io.jangada.server.rpc.IncomingCall;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A response to a range request that is encoded while it is sent. The range is first measured in the index, because a
+ * gRPC message begins with its length, and the memory for the largest pair is reserved before the first part is sent.
+ *
+ * <p>A protobuf message is the concatenation of its fields, so each key-value pair is encoded as a message of its own.
+ */
+public final class StreamedRange {
+    /** The memory that a response needs in addition to its largest pair. */
+    static final long LEAST_MEMORY_BYTES = 1 << 20;
+
+    private static final long MAX_MESSAGE_BYTES = Integer.MAX_VALUE;
+    private static final int PART_BYTES = 128 << 10;
+
+    /** How the parts reach the client. */
+    public enum Framing {
+        /** As one {@link RangeResponse}. */
+        ONE_MESSAGE,
+
+        /** Each as a {@link RangeStreamResponse}. Only the last one has the header and the count. */
+        MESSAGE_PER_PART
+    }
+
+    private final Framing framing;
+    private final RangeScan scan;
+    private final Executor reads;
+    /** The fields that follow the pairs. */
+    private final RangeResponse last;
+
+    private final long bytes;
+    private final long largestPair;
+    /** True while another thread reads the next part. */
+    private boolean reading;
+
+    private boolean closed;
+
+    private StreamedRange(
+            Framing framing, RangeScan scan, Executor reads, RangeResponse last, long bytes, long largestPair) {
+        this.framing = framing;
+        this.scan = scan;
+        this.reads = reads;
+        this.last = last;
+        this.bytes = bytes;
+        this.largestPair = largestPair;
+    }
+
+    /**
+     * Reads the range to find the length of the response. The scan is closed with the result, or if this method fails.
+     *
+     * @param reads runs the further reads
+     * @param wanted returns whether the client still waits for the response
+     */
+    static StreamedRange measure(
+            Framing framing, RangeScan scan, ResponseHeader header, Executor reads, BooleanSupplier wanted) {
+        try {
+            Size size = new Size();
+            while (scan.skip(size::add)) {
+                if (framing == Framing.ONE_MESSAGE && size.bytes > MAX_MESSAGE_BYTES - LEAST_MEMORY_BYTES) {
+                    throw new ExplainedException(Status.RESOURCE_EXHAUSTED.withDescription(
+                            "etcdserver: the answer is larger than 2 GiB, the limit of a message; read the range in"
+                                    + " parts (limit)"));
+                }
+                if (!wanted.getAsBoolean()) {
+                    throw new ServerException(ServerError.TIMED_OUT);
+                }
+            }
+            KvResponse.Range summary = scan.summary();
+            RangeResponse last = RangeResponse.newBuilder()
+                    .setHeader(header)
+                    .setMore(summary.more())
+                    .setCount(summary.count())
+                    .build();
+            scan.restart();
+            long bytes = size.bytes + last.getSerializedSize();
+            return new StreamedRange(framing, scan, reads, last, bytes, size.largestPair);
+        } catch (Throwable e) {
+            scan.close();
+            throw e;
+        }
+    }
+
+    /** The length of the encoded pairs. */
+    private static final class Size {
+        private long bytes;
+        private long largestPair;
+
+        void add(KeyValue withoutValue, int valueBytes) {
+            int pair = fieldBytes(ResponseEncoder.keyValue(withoutValue).getSerializedSize() + fieldBytes(valueBytes));
+            bytes += pair;
+            largestPair = Math.max(largestPair, pair);
+        }
+
+        /**
+         * A field with a number below 16 has a tag of one byte, its length and its content. An empty one is omitted.
+         */
+        private static int fieldBytes(int contentBytes) {
+            return contentBytes == 0 ? 0 : 1 + CodedOutputStream.computeUInt32SizeNoTag(contentBytes) + contentBytes;
+        }
+    }
+
+    private static RangeResponse encode(KeyValue kv) {
+        return RangeResponse.newBuilder().addKvs(ResponseEncoder.keyValue(kv)).build();
+    }
+
+    /** Returns the length of the response. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns the memory that the response needs: one part is sent while the next one is read. */
+    long memoryBytes() {
+        return LEAST_MEMORY_BYTES + 2 * largestPair;
+    }
+
+    /** Sends the response. Call this on the event loop of the call. It returns at once. */
+    void sendTo(IncomingCall call) {
+        call.whenWritable(() -> readNext(call));
+        if (framing == Framing.ONE_MESSAGE) {
+            call.beginMessage((int) bytes);
+        }
+        readNext(call);
+    }
+
+    /** Reads the next part on another thread if the client has received the previous ones. */
+    private void readNext(IncomingCall call) {
+        if (reading || closed || !call.isWritable()) {
+            return;
+        }
+        reading = true;
+        try {
+            reads.execute(() -> readPart(call));
+        } catch (RejectedExecutionException e) {
+            reading = false;
+            end(call, ServerError.STOPPED.status());
+        }
+    }
+
+    private void readPart(IncomingCall call) {
+        ByteArrayOutputStream part = new ByteArrayOutputStream(PART_BYTES + PART_BYTES / 8);
+        Runnable next;
+        try {
+            boolean more = read(part);
+            next = () -> {
+                send(call, part.toByteArray());
+                if (more) {
+                    readNext(call);
+                } else {
+                    end(call, Status.OK);
+                }
+            };
+        } catch (Throwable e) {
+            next = () -> end(call, GrpcErrors.statusOf("range", e));
+        }
+        Runnable action = next;
+        call.eventLoop().execute(() -> {
+            reading = false;
+            if (closed) {
+                scan.close();
+            } else {
+                action.run();
+            }
+        });
+    }
+
+    private void send(IncomingCall call, byte[] part) {
+        if (framing == Framing.ONE_MESSAGE) {
+            call.sendPart(part);
+        } else {
+            call.sendEncoded(fieldStart(part.length), part);
+        }
+    }
+
+    /** Returns the tag and the length of the only field of a {@link RangeStreamResponse}. */
+    private static byte[] fieldStart(int contentBytes) {
+        byte[] start = new byte[1 + CodedOutputStream.computeUInt32SizeNoTag(contentBytes)];
+        CodedOutputStream encoded = CodedOutputStream.newInstance(start);
+        try {
+            encoded.writeTag(RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            encoded.writeUInt32NoTag(contentBytes);
+        } catch (IOException e) {
+            throw new IllegalStateException("the start of a field is longer than computed", e);
+        }
+        return start;
+    }
+
+    /** Encodes the next pairs. Returns false if they were the last ones. */
+    private boolean read(ByteArrayOutputStream part) throws IOException {
+        CodedOutputStream encoded = CodedOutputStream.newInstance(part);
+        for (int size = 0; size < PART_BYTES; size = encoded.getTotalBytesWritten()) {
+            KeyValue kv = scan.next();
+            if (kv == null) {
+                last.writeTo(encoded);
+                encoded.flush();
+                return false;
+            }
+            encode(kv).writeTo(encoded);
+        }
+        encoded.flush();
+        return true;
+    }
+
+    private void end(IncomingCall call, Status status) {
+        close();
+        call.end(status);
+    }
+
+    /** Closes the scan, but not during a read. Call this on the event loop, or before {@link #sendTo}. */
+    void close() {
+        if (!closed) {
+            closed = true;
+            if (!reading) {
+                scan.close();
+            }
+        }
+    }
+}

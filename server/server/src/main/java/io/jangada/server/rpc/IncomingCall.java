@@ -1,0 +1,114 @@
+package io.jangada.server.rpc;
+
+import io.grpc.Status;
+import io.jangada.server.measure.CallCounts;
+import io.jangada.server.net.Charge;
+import io.jangada.server.net.Turns;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.util.AsciiString;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.util.Objects;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call of a client, over gRPC or as JSON. It provides what gRPC's own types do not tell a service. Use it on the
+ * event loop of the connection.
+ */
+public interface IncomingCall {
+
+    /** Returns the call that this thread passes to a service. */
+    static IncomingCall current() {
+        return Objects.requireNonNull(Current.CALL.get(), "this thread passes no call to a service");
+    }
+
+    /** Runs an action of a service, for which this call is the current one. */
+    default void run(Runnable action) {
+        IncomingCall before = Current.CALL.get();
+        Current.CALL.set(this);
+        try {
+            action.run();
+        } finally {
+            Current.CALL.set(before);
+        }
+    }
+
+    /** The connection of the client. */
+    Channel channel();
+
+    /** Returns the memory of this call. Thread-safe. */
+    Charge charge();
+
+    /** Returns the measurements of all calls of this port. */
+    CallCounts counts();
+
+    /** Returns the {@link System#nanoTime} at which the headers of this call arrived. */
+    long arrivalNanos();
+
+    /** Returns the size of the latest request message. */
+    int requestBytes();
+
+    default EventLoop eventLoop() {
+        return channel().eventLoop();
+    }
+
+    /** Returns the last value of the metadata with this name, or null. Services get no metadata in another way. */
+    @Nullable
+    String metadata(AsciiString name);
+
+    /** Returns the TLS session whose certificate can identify the user, or null. */
+    @Nullable
+    SSLSession tlsSession();
+
+    /** Returns the time in which the client wants a response; 0 if it has set none. */
+    long timeoutMillis();
+
+    /** Returns whether the client wants an error if there is no leader. */
+    boolean requiresLeader();
+
+    /** Returns the turns of the connection, for work whose amount does not depend on the size of a request. */
+    Turns turns();
+
+    /** Stops or continues the requests of a stream. The service can receive some before this method returns. */
+    void setSuspended(boolean value);
+
+    /** Ends the call, whatever the gRPC library has done with it. */
+    void end(Status status);
+
+    /**
+     * Sends a response whose encoding consists of these parts. Do not modify them after this call: other calls can send
+     * the same arrays.
+     */
+    void sendEncoded(byte[]... parts);
+
+    /** Returns whether {@link #whenWritable} and {@link #beginMessage} are possible. Thread-safe. */
+    default boolean canSendParts() {
+        return false;
+    }
+
+    /** Sets the action that sends the next part. It runs when {@link #isWritable} is true again after it was false. */
+    default void whenWritable(Runnable action) {
+        throw new UnsupportedOperationException("this call sends only whole messages");
+    }
+
+    /** Begins a message that is too large for the memory. The service then sends its parts and ends the call. */
+    default void beginMessage(int length) {
+        throw new UnsupportedOperationException("this call sends only whole messages");
+    }
+
+    /** Sends the next part of a message. */
+    default void sendPart(byte[] part) {
+        throw new UnsupportedOperationException("this call sends only whole messages");
+    }
+
+    /** Returns whether the client has received most of the previous parts. */
+    boolean isWritable();
+
+    /** Holds the current call of each thread. */
+    final class Current {
+        private static final FastThreadLocal<IncomingCall> CALL = new FastThreadLocal<>();
+
+        private Current() {}
+    }
+}

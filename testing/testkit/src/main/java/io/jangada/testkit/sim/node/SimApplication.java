@@ -1,0 +1,270 @@
+package io.jangada.testkit.sim.node;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.model.NodeId;
+import io.jangada.testkit.sim.Activity;
+import io.jangada.testkit.sim.Deed;
+import io.jangada.testkit.sim.FaultPlan;
+import io.jangada.testkit.sim.Machine;
+import io.jangada.testkit.sim.SimProcess;
+import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.sim.state.TimerState;
+import io.jangada.testkit.sim.world.SimWorld;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application on the simulated nodes. It uses the features of a node beyond plain writes and reads, as far as the
+ * plan has them. Its commands replace some requests of the clients, so they add little to the cost of a simulation.
+ */
+public final class SimApplication {
+    private final SimWorld world;
+    private final List<SimNode> nodes;
+    private final SimRandom chance;
+    private final Consumer<SimNode> lost;
+    private final SimProposals proposals;
+    private final SimSessions sessions;
+    private final SimMaintenance maintenance;
+    private final SimRestores restores;
+    /** The latest process of each node. */
+    private final Map<NodeId, ObservedProcess> processes = new TreeMap<>();
+    /** The times that nodes have read from their wall clocks while they led. */
+    private final Set<Long> leaderTimes = new HashSet<>();
+    /** The actions that can replace a request of a client. Frequent ones are in the list several times. */
+    private final List<Consumer<ObservedProcess>> turns = new ArrayList<>();
+
+    private boolean stopped;
+
+    /**
+     * Creates the application.
+     *
+     * @param serials returns a new serial number for each command
+     * @param lost called after a node has been closed
+     */
+    SimApplication(
+            SimWorld world, List<SimNode> nodes, LongSupplier serials, Consumer<SimNode> lost, SimRestores restores) {
+        this.restores = restores;
+        this.world = world;
+        this.nodes = nodes;
+        this.chance = world.chance().fork("application");
+        this.lost = lost;
+        this.proposals = new SimProposals(world, serials);
+        this.sessions = new SimSessions(world, proposals, this::anyProcess);
+        this.maintenance = new SimMaintenance(world);
+        FaultPlan plan = world.plan();
+        addTurns(plan.has(Activity.SINGLE_COMMANDS), 4, proposals::proposeOne);
+        addTurns(plan.has(Activity.TIMERS), 4, proposals::setTimer);
+        addTurns(plan.has(Activity.SESSIONS), 8, process -> sessions.act());
+        addTurns(plan.has(Activity.BATCHES) || plan.has(Activity.BARRIERS), 2, this::burst);
+        addTurns(plan.has(Activity.LISTENERS), 3, process -> process.listeners().change(chance));
+        addTurns(plan.has(Activity.LISTENERS), 3, maintenance::inspect);
+    }
+
+    private void addTurns(boolean planned, int percent, Consumer<ObservedProcess> action) {
+        turns.addAll(Collections.nCopies(planned ? percent : 0, action));
+    }
+
+    /** Returns a factory that starts the processes of this factory, and adds the application to each. */
+    public SimProcess.Factory observing(SimProcess.Factory factory) {
+        return new SimProcess.Factory() {
+            @Override
+            public SimProcess start(Machine machine) {
+                return startOn(machine, factory);
+            }
+
+            @Override
+            public Transport hostTransport(Transport network) {
+                return factory.hostTransport(network);
+            }
+        };
+    }
+
+    private SimProcess startOn(Machine machine, SimProcess.Factory factory) {
+        NodeId id = machine.config().self();
+        SimNode host =
+                nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+        host.stateMachine().timers().expectTimes(leaderTimes);
+        SimProcess real = factory.start(machine.withClock(new ObservedClock(machine.clock())));
+        ObservedProcess process = new ObservedProcess(world, host, machine, real);
+        ObservedProcess previous = processes.put(id, process);
+        if (previous != null) {
+            previous.restartReads().check(process);
+        }
+        return process;
+    }
+
+    /** A clock that records its times. A node reads the wall clock only while it leads. */
+    private final class ObservedClock implements Clock {
+        private final Clock real;
+
+        ObservedClock(Clock real) {
+            this.real = real;
+        }
+
+        @Override
+        public long nanoTime() {
+            return real.nanoTime();
+        }
+
+        @Override
+        public long epochMillis() {
+            long epochMillis = real.epochMillis();
+            leaderTimes.add(epochMillis);
+            return epochMillis;
+        }
+    }
+
+    void start() {
+        repeat(Activity.RECONFIGURATION, 2, maintenance::reconfigure);
+        repeat(Activity.EXPORTS, 8, maintenance::export);
+        repeat(Activity.RESTORES, 8, restores::save);
+        repeat(Activity.RESTORES, 4, process -> ifSupported(leaderOr(process), restores::restore));
+        repeat(Activity.CLOSES, 10, this::closeAndRestart);
+        repeat(Activity.CLOSES, 10, process -> transferAndClose(leaderOr(process)));
+    }
+
+    /** Runs an action at a random node, on average once in this number of election timeouts. */
+    private void repeat(Activity activity, long timeouts, Consumer<ObservedProcess> action) {
+        if (world.plan().has(activity)) {
+            long meanNanos = timeouts * world.plan().timing().electionTimeoutMaxNanos();
+            world.scheduler().after(1 + chance.exponential(meanNanos), () -> {
+                if (!stopped) {
+                    ifSupported(anyProcess(), action);
+                    repeat(activity, timeouts, action);
+                }
+            });
+        }
+    }
+
+    /** Ends the workload: no further call is started. */
+    void stop() {
+        stopped = true;
+        sessions.stop();
+    }
+
+    /** Offers the turn of a client at this node. Returns whether the application has used it. */
+    boolean takeTurn(SimNode node) {
+        int drawn = chance.below(100);
+        if (drawn < turns.size()) {
+            ifSupported(processes.get(node.id()), turns.get(drawn));
+        }
+        return drawn < turns.size();
+    }
+
+    /**
+     * Runs an action if the process is alive. A node of another factory may lack optional methods; {@code Coverage}
+     * shows that the production node has all.
+     */
+    static void ifSupported(@Nullable ObservedProcess process, Consumer<ObservedProcess> action) {
+        if (process != null && process.isAlive()) {
+            try {
+                action.accept(process);
+            } catch (UnsupportedOperationException e) {
+                process.trace("unsupported");
+            }
+        }
+    }
+
+    private @Nullable ObservedProcess anyProcess() {
+        List<ObservedProcess> alive =
+                processes.values().stream().filter(ObservedProcess::isAlive).toList();
+        List<ObservedProcess> members = alive.stream()
+                .filter(process -> world.checks().currentMembership().isMember(process.id()))
+                .toList();
+        List<ObservedProcess> choices = members.isEmpty() || chance.chance(0.05) ? alive : members;
+        return choices.isEmpty() ? null : chance.pick(choices);
+    }
+
+    /** Returns mostly a process that considers itself the leader, and otherwise this one. */
+    private ObservedProcess leaderOr(ObservedProcess other) {
+        List<ObservedProcess> leaders = processes.values().stream()
+                .filter(process -> process.isAlive() && process.host().leads())
+                .toList();
+        return leaders.isEmpty() || chance.chance(0.05) ? other : chance.pick(leaders);
+    }
+
+    private void burst(ObservedProcess process) {
+        proposals.burst(process);
+        if (chance.chance(0.6)) {
+            world.scheduler().after(proposals.gapNanos(), () -> ifSupported(stopped ? null : process, this::burst));
+        }
+    }
+
+    /** Closes a node as the builders do. The clients continue during its leadership transfer. */
+    private void transferAndClose(ObservedProcess process) {
+        SimNode node = process.host();
+        if (!node.isRunning() || node.isInTurn() || node.isWiped()) {
+            return;
+        }
+        boolean led = node.leads();
+        CompletableFuture<Void> prepared = process.prepareClose();
+        process.expectEnd("prepareClose", prepared, null);
+        process.then(prepared, (nothing, failure) -> world.scheduler().after(1, () -> {
+            if (!stopped && process.isAlive()) {
+                NodeId next = process.node().status().raft().leader();
+                if (led && !next.isNone() && !next.equals(node.id())) {
+                    world.stats().deed(Deed.TRANSFER_BEFORE_CLOSE);
+                }
+                closeAndRestart(process);
+            }
+        }));
+    }
+
+    private void closeAndRestart(ObservedProcess process) {
+        SimNode node = process.host();
+        if (!node.isRunning() || node.isInTurn() || node.isWiped()) {
+            return;
+        }
+        if (world.plan().has(Activity.BATCHES) || world.plan().has(Activity.BARRIERS)) {
+            burst(process);
+        }
+        // The node takes some of these calls before it is closed.
+        world.scheduler().after(proposals.gapNanos(), () -> {
+            if (!stopped && process.isAlive() && node.isRunning() && !node.isInTurn()) {
+                maintenance.close(process);
+                node.crash(false);
+                lost.accept(node);
+                restartLater(node);
+            }
+        });
+    }
+
+    private void restartLater(SimNode node) {
+        world.scheduler().after(chance.exponential(world.plan().timing().electionTimeoutMinNanos()), () -> {
+            if (!stopped && !node.isRetired() && !node.isWiped()) {
+                node.restart();
+            }
+        });
+    }
+
+    /** Returns why the application is not at rest; empty if it is. */
+    public String reasonToWait() {
+        return processes.values().stream()
+                .filter(process -> process.isAlive() && process.host().isRunning())
+                .map(SimApplication::reasonToWait)
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String reasonToWait(ObservedProcess process) {
+        TimerState timers = process.state().timers();
+        if (process.host().leads()
+                && timers.isSupported()
+                && timers.nextMillis() <= process.machine().clock().epochMillis()) {
+            return "leader " + process.id() + " has not fired the timer of " + timers.nextMillis() + " ms";
+        }
+        String call = process.openCall();
+        return call == null ? process.listeners().reasonToWait() : "node " + process.id() + " has not ended " + call;
+    }
+}

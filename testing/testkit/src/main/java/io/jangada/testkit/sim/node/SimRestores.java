@@ -1,0 +1,235 @@
+package io.jangada.testkit.sim.node;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.spi.Backup;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerProgress;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.storage.PortableSnapshot;
+import io.jangada.testkit.check.RestorePromises;
+import io.jangada.testkit.history.HistoryRecorder;
+import io.jangada.testkit.history.RegisterModel;
+import io.jangada.testkit.history.RegisterModel.Op;
+import io.jangada.testkit.sim.Deed;
+import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.sim.state.SimCommand;
+import io.jangada.testkit.sim.state.SimStateMachine;
+import io.jangada.testkit.sim.world.AnnouncedVersion;
+import io.jangada.testkit.sim.world.Roster;
+import io.jangada.testkit.sim.world.SimWorld;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exports backups and restores them: intact ones, damaged ones, and ones that the state machine rejects. In the history
+ * of the clients, a restore writes every register.
+ */
+public final class SimRestores {
+    /** An exported snapshot, and a state machine that has its state. */
+    private record Saved(ByteArrayOutputStream exported, SimStateMachine state) {}
+
+    private enum Defect {
+        NONE,
+        CHANGED_BIT,
+        TRUNCATED,
+        /** The checksums are right, but the state machine fails after it has replaced most of its state. */
+        FOREIGN
+    }
+
+    private final SimWorld world;
+    private final SimRandom chance;
+    private final HistoryRecorder<Op, String> recorder;
+    private final List<Saved> saved = new ArrayList<>();
+    /** Each write has a client of its own. The other clients have positive numbers. */
+    private int lastClient;
+
+    public SimRestores(SimWorld world, HistoryRecorder<Op, String> recorder) {
+        this.world = world;
+        this.chance = world.chance().fork("restores");
+        this.recorder = recorder;
+    }
+
+    /** Takes a snapshot and keeps its export. */
+    public void save(ObservedProcess process) {
+        process.then(process.client().takeSnapshot(), (snapshot, failure) -> {
+            if (snapshot != null) {
+                world.scheduler().after(0, () -> SimApplication.ifSupported(process, any -> export(process, snapshot)));
+            }
+        });
+    }
+
+    private void export(ObservedProcess process, SnapshotMeta snapshot) {
+        ByteArrayOutputStream exported = new ByteArrayOutputStream();
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        SimStateMachine state = new SimStateMachine(process.id(), world);
+        try (InputStream in = process.client().exportSnapshot(snapshot)) {
+            in.transferTo(exported);
+            Backup backup = PortableSnapshot.asBackup(new ByteArrayInputStream(exported.toByteArray()));
+            for (Backup.Piece piece = backup.next(1 << 20); piece != null; piece = backup.next(1 << 20)) {
+                content.write(piece.bytes());
+            }
+            state.restore(snapshot.index(), snapshot.term(), new ByteArrayInputStream(content.toByteArray()));
+            saved.add(new Saved(exported, state));
+        } catch (IOException e) {
+            process.trace("no backup"); // SimMaintenance checks when an export may fail.
+        }
+    }
+
+    /** Restores one of the backups at this node. */
+    public void restore(ObservedProcess process) {
+        if (saved.isEmpty()) {
+            save(process);
+            return;
+        }
+        if (mayMissOlderMember(process)) {
+            return;
+        }
+        Saved backup = chance.pick(saved);
+        Defect defect = chance.chance(0.6) ? Defect.NONE : chance.pick(List.of(Defect.values()));
+        boolean intact = defect == Defect.NONE;
+        RestorePromises.Call call =
+                world.checks().restores().called(intact ? backup.state().digest() : null);
+        long timeoutNanos = world.plan().timing().electionTimeoutMaxNanos();
+        Duration timeout =
+                Duration.ofNanos(1 + chance.exponential(chance.chance(0.3) ? timeoutNanos / 4 : 3 * timeoutNanos));
+        Source source = new Source(process, call, backup.exported().toByteArray(), defect, timeout);
+        CompletableFuture<Long> result = process.restore(source, source, timeout);
+        List<Integer> writes = intact ? recordWrites(backup.state()) : List.of();
+        process.expectEnd("restore with the defect " + defect, result, timeout);
+        result.whenComplete((index, failure) -> {
+            source.ended = true;
+            if (failure == null) {
+                succeeded(call, index, writes);
+            } else {
+                failed(process, call, SimClients.causeOf(failure), defect, writes);
+            }
+        });
+    }
+
+    /**
+     * Returns whether the group can have a member of an older version of which this node does not know. The node then
+     * sends it entries that it cannot read, which is a documented limit.
+     */
+    private boolean mayMissOlderMember(ObservedProcess process) {
+        Roster roster = world.roster();
+        if (!roster.has(AnnouncedVersion.FIRST_RELEASE) && !roster.has(AnnouncedVersion.SECOND_RELEASE)) {
+            return false;
+        }
+        boolean knows = false;
+        for (PeerProgress peer : process.node().progress()) {
+            NodeId node = peer.node();
+            knows |= roster.versionOf(node) != AnnouncedVersion.CURRENT
+                    && peer.matchIndex() > 0
+                    && process.host().isGreetedBy(node)
+                    && process.node().status().raft().currentMembership().isMember(node);
+        }
+        return !knows || roster.versionOf(process.id()) != AnnouncedVersion.CURRENT;
+    }
+
+    private List<Integer> recordWrites(SimStateMachine state) {
+        List<Integer> writes = new ArrayList<>();
+        for (int key = 0; key < world.plan().keys(); key++) {
+            writes.add(
+                    recorder.invoke(--lastClient, new RegisterModel.Put(SimCommand.keyName(key), state.valueOf(key))));
+        }
+        return writes;
+    }
+
+    private void succeeded(RestorePromises.Call call, long index, List<Integer> writes) {
+        world.checks().check(() -> call.succeeded(index));
+        world.checks().told(world.scheduler().now(), index);
+        writes.forEach(write -> recorder.ok(write, RegisterModel.DONE));
+        world.stats().deed(Deed.BACKUP_RESTORED);
+        world.stats().coverage().called(RaftNode.class, "restoreSnapshot", InputStream.class, Duration.class);
+    }
+
+    private void failed(
+            ObservedProcess process, RestorePromises.Call call, Throwable why, Defect defect, List<Integer> writes) {
+        if (why instanceof OutcomeUnknownException) {
+            writes.forEach(recorder::unknown);
+            world.stats().deed(Deed.RESTORE_OUTCOME_UNKNOWN);
+            return;
+        }
+        world.checks().check(call::failed);
+        writes.forEach(recorder::fail);
+        if (why instanceof IOException && defect != Defect.NONE) {
+            world.stats().deed(defect == Defect.FOREIGN ? Deed.TRIAL_FAILED : Deed.DAMAGED_BACKUP_REJECTED);
+        } else if (!(why instanceof RaftException)) {
+            process.report("RestorePromises", "fails the restore of an intact backup with " + why);
+        }
+    }
+
+    /** A backup in small pieces, whose reads take time. */
+    private final class Source implements Backup, Executor {
+        private final ObservedProcess process;
+        private final RestorePromises.Call call;
+        private final ByteArrayInputStream in;
+        private final Backup real;
+        private final int pieceBytes;
+        private final long readNanos;
+        /** The earliest time of the last read. Sometimes it is so late that the deadline hits the decision. */
+        private final long lastReadNanos;
+
+        private boolean ended;
+        private boolean addsByte;
+        private String lastFile = "";
+
+        Source(ObservedProcess process, RestorePromises.Call call, byte[] exported, Defect defect, Duration timeout) {
+            this.process = process;
+            this.call = call;
+            int at = chance.below(exported.length);
+            if (defect == Defect.CHANGED_BIT) {
+                exported[at] ^= (byte) (1 << chance.below(8));
+            }
+            byte[] bytes = defect == Defect.TRUNCATED ? Arrays.copyOf(exported, at) : exported;
+            this.in = new ByteArrayInputStream(bytes);
+            this.real = PortableSnapshot.asBackup(in);
+            this.pieceBytes = 1 + exported.length / chance.pick(List.of(1, 3, 8, 30));
+            this.addsByte = defect == Defect.FOREIGN;
+            this.readNanos = world.plan().timing().electionTimeoutMaxNanos() / chance.pick(List.of(20, 200, 2_000));
+            long leftNanos = chance.exponential(2 * world.plan().network().minDelayNanos() + 6_000_000);
+            boolean late =
+                    timeout.toNanos() < 2 * world.plan().timing().electionTimeoutMaxNanos() && chance.chance(0.5);
+            this.lastReadNanos = late ? world.scheduler().now() + timeout.toNanos() - leftNanos : 0;
+        }
+
+        @Override
+        public void execute(Runnable read) {
+            long waitNanos =
+                    in.available() == 0 ? lastReadNanos - world.scheduler().now() : 0;
+            world.scheduler().after(Math.max(waitNanos, chance.exponential(readNanos)), read);
+        }
+
+        @Override
+        public @Nullable Piece next(int maxBytes) throws IOException {
+            if (ended || !process.isAlive()) {
+                return null;
+            }
+            RaftStatus status = process.node().status().raft();
+            call.reads(status.term(), status.lastIndex());
+            Piece piece = real.next(Math.min(maxBytes, pieceBytes));
+            if (piece != null) {
+                lastFile = piece.file();
+            } else if (addsByte) {
+                addsByte = false;
+                return new Piece(lastFile, new byte[1]);
+            } else {
+                // The trial and the decision follow.
+                world.criticalMoments().report(process.host().id());
+            }
+            return piece;
+        }
+    }
+}

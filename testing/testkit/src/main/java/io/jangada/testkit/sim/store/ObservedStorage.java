@@ -1,0 +1,93 @@
+package io.jangada.testkit.sim.store;
+
+import io.jangada.api.StorageSpace;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogBase;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.testkit.check.SafetyChecks;
+import io.jangada.testkit.sim.Deed;
+import io.jangada.testkit.sim.world.Counts;
+import io.jangada.testkit.sim.world.SimWorld;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A log that reports writes and syncs to the checkers. */
+public final class ObservedStorage implements Storage {
+    private final NodeId node;
+    private final Storage storage;
+    private final SafetyChecks checks;
+    private final Counts stats;
+    private final Consumer<Boolean> afterSync;
+    private boolean hasUnsyncedBatches;
+
+    /** @param afterSync gets whether a completed sync had only a checkpoint */
+    public ObservedStorage(NodeId node, Storage storage, Consumer<Boolean> afterSync, SimWorld world) {
+        this.afterSync = afterSync;
+        this.node = node;
+        this.storage = storage;
+        this.checks = world.checks();
+        this.stats = world.stats();
+    }
+
+    @Override
+    public LogState recovered() {
+        return storage.recovered();
+    }
+
+    @Override
+    public void write(WriteBatch batch) throws IOException {
+        checks.writes(node, batch);
+        LogBase base = batch.base();
+        if (base != null) {
+            stats.deed(base.reset() ? Deed.LOG_RESET : Deed.COMPACTION);
+        }
+        hasUnsyncedBatches = true;
+        storage.write(batch);
+    }
+
+    @Override
+    public boolean writeCheckpoint(long commitIndex) throws IOException {
+        boolean written = storage.writeCheckpoint(commitIndex);
+        if (written) {
+            checks.writesCheckpoint(node);
+        }
+        return written;
+    }
+
+    @Override
+    public long recoveredCommitIndex() {
+        return storage.recoveredCommitIndex();
+    }
+
+    @Override
+    public void sync() throws IOException {
+        storage.sync();
+        checks.synced(node);
+        afterSync.accept(!hasUnsyncedBatches);
+        hasUnsyncedBatches = false;
+    }
+
+    @Override
+    public List<Entry> read(long fromIndex, long toIndex, int maxBytes) throws IOException {
+        return storage.read(fromIndex, toIndex, maxBytes);
+    }
+
+    @Override
+    public boolean sharesSync() {
+        return storage.sharesSync();
+    }
+
+    @Override
+    public StorageSpace space() {
+        return storage.space();
+    }
+
+    @Override
+    public void close() throws IOException {
+        storage.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.jangada.testkit.sim.store;
+
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.testkit.disk.Sector;
+import io.jangada.testkit.disk.SimDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/** Finds the intact tables on the disk of a shared log ({@code docs/internals/formats/shared-log.md}). */
+public final class SharedLogTables {
+    private static final int BLOCK_BYTES = 4 << 10;
+    private static final int SEGMENT_ID_AT = 40;
+    private static final int RECORD_MAGIC = 0x4a524543;
+    private static final int HEADER_BYTES = 144;
+    private static final int TABLE_FLAG = 8192;
+    private static final long COMPLETE = 1;
+
+    /** A table with each group that has changed since the record {@code from}, in the blocks between two offsets. */
+    record Table(String file, int start, int end, long sequence, long from) {
+        boolean contains(Sector sector) {
+            return sector.file().equals(file) && sector.offset() >= start && sector.offset() < end;
+        }
+    }
+
+    private SharedLogTables() {}
+
+    /**
+     * Returns the complete tables that the latest tables continue. If one of them survives, recovery knows all groups.
+     * The result is empty if all tables are complete, so that the latest one is enough.
+     */
+    public static List<Table> continuedByLatest(SimDisk disk) throws IOException {
+        List<Table> tables = new ArrayList<>();
+        for (String file : disk.list()) {
+            if (file.endsWith(".log")) {
+                addTables(disk, file, tables);
+            }
+        }
+        long from = tables.stream().mapToLong(Table::from).max().orElse(COMPLETE);
+        return tables.stream()
+                .filter(table -> from > COMPLETE && table.from() == COMPLETE && table.sequence() + 1 >= from)
+                .toList();
+    }
+
+    private static void addTables(SimDisk disk, String file, List<Table> tables) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(disk.contents(file));
+        for (int at = 2 * BLOCK_BYTES; at + HEADER_BYTES <= bytes.limit(); at += BLOCK_BYTES) {
+            if (bytes.getInt(at) == RECORD_MAGIC && (bytes.getInt(at + 52) & TABLE_FLAG) != 0 && isIntact(bytes, at)) {
+                int end = (at + HEADER_BYTES + bytes.getInt(at + 8) + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+                if (isReadable(disk, file, at, end)) {
+                    tables.add(new Table(file, at, end, bytes.getLong(at + 16), bytes.getLong(at + 32)));
+                }
+            }
+        }
+    }
+
+    private static boolean isIntact(ByteBuffer bytes, int at) {
+        // One of the two headers of the segment may be damaged.
+        if (!hasIntactHeader(bytes, at, bytes.getLong(SEGMENT_ID_AT))
+                && !hasIntactHeader(bytes, at, bytes.getLong(BLOCK_BYTES + SEGMENT_ID_AT))) {
+            return false;
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.slice(at + HEADER_BYTES, bytes.getInt(at + 8)));
+        return (int) checksum.getValue() == bytes.getInt(at + 12);
+    }
+
+    private static boolean hasIntactHeader(ByteBuffer bytes, int at, long segmentId) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(ByteBuffer.allocate(Long.BYTES).putLong(0, segmentId + at));
+        checksum.update(bytes.slice(at + Long.BYTES, HEADER_BYTES - Long.BYTES));
+        return (int) checksum.getValue() == bytes.getInt(at + 4);
+    }
+
+    private static boolean isReadable(SimDisk disk, String file, int start, int end) {
+        try (DiskFile opened = disk.open(file)) {
+            opened.read(ByteBuffer.allocate(end - start), start);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}
