@@ -15,6 +15,8 @@ import java.io.IOException;
 /**
  * The disks, threads, clock and random numbers of a {@link RaftHost}. A simulator implements this interface to run a
  * host deterministically; other programs do not need it. See {@link HostBuilder#environment}.
+ *
+ * <p><b>Low-level API.</b> Most programs do not need this type.
  */
 public interface HostEnvironment extends AutoCloseable {
 

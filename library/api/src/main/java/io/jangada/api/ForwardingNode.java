@@ -20,6 +20,8 @@ import java.util.function.UnaryOperator;
 /**
  * A node that forwards all calls to another node. Extend it to change some of the methods.
  *
+ * <p><b>Low-level API.</b> Most programs do not need this type.
+ *
  * @param <R> the result of a command
  */
 public abstract class ForwardingNode<R> implements RaftNode<R> {

@@ -5,6 +5,8 @@
  *
  * <p>The packages below this one are not exported. Each may use only those that follow it: {@code host}, {@code loop},
  * {@code apply}, {@code disk}, {@code request}, and then {@code observe} and {@code thread}.
+ *
+ * <p><b>Low-level API.</b> Most programs need only {@link SnapshotPolicy} and {@link WorkerPool}.
  */
 @NullMarked
 package io.jangada.node;

@@ -1,4 +1,8 @@
-/** The transport over TCP: the connections between the nodes of a cluster. Start with {@code TcpTransport}. */
+/**
+ * The transport over TCP: the connections between the nodes of a cluster. Start with {@code TcpTransport}.
+ *
+ * <p><b>Low-level API.</b> Most programs need only {@link PeerTls}.
+ */
 @NullMarked
 package io.jangada.transport;
 

@@ -1,4 +1,8 @@
-/** The key-value store. Start with {@code KeyValueStore}. */
+/**
+ * The key-value store. Start with {@code KeyValueStore}.
+ *
+ * <p><b>Low-level API.</b> Most programs need nothing in this package.
+ */
 @NullMarked
 package io.jangada.kv;
 

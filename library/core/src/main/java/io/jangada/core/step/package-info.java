@@ -1,4 +1,8 @@
-/** The input (events) and the output (effects) of the core. */
+/**
+ * The input (events) and the output (effects) of the core.
+ *
+ * <p><b>Low-level API.</b> Most programs need only {@link TransferOutcome}.
+ */
 @NullMarked
 package io.jangada.core.step;
 

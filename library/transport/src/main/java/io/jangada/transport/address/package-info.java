@@ -1,4 +1,4 @@
-/** The parser of {@code host:port}, for the addresses of peers, remote clients and the server's URLs. */
+/** Parses and resolves {@code host:port}, for the addresses of peers, remote clients and the server's URLs. */
 @NullMarked
 package io.jangada.transport.address;
 

@@ -1,4 +1,8 @@
-/** Recording of client requests and results, and a check whether they are linearizable. */
+/**
+ * Recording of client requests and results, and a check whether they are linearizable.
+ *
+ * <p><b>Low-level API.</b> Most programs need nothing in this package.
+ */
 @NullMarked
 package io.jangada.testkit.history;
 

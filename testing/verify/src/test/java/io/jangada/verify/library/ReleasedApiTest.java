@@ -6,23 +6,58 @@ import io.jangada.verify.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the API of the published modules with the released one, which programs of users need. */
 final class ReleasedApiTest {
     private static final Path RELEASED = SourceTree.root().resolve("config/released-api.txt");
+    private static final Set<String> CURRENT = PublicApi.ofPublishedModules();
 
     @Test
     void theReleasedApiStillExists() throws IOException {
-        Set<String> current = PublicApi.ofPublishedModules();
         // A release copies this file to RELEASED, as CONTRIBUTING.md describes.
-        Files.write(Files.createDirectories(Path.of("target")).resolve("api.txt"), current);
-        assertThat(breaks(Set.copyOf(Files.readAllLines(RELEASED)), current))
+        Files.write(Files.createDirectories(Path.of("target")).resolve("api.txt"), CURRENT);
+        assertThat(breaks(Set.copyOf(Files.readAllLines(RELEASED)), CURRENT))
                 .as("changes that break programs of users; keep each old member and add new ones")
                 .isEmpty();
+    }
+
+    /** An export is permanent, so a type or member needs a reason: a page for users that names it. */
+    @Test
+    void theManualNamesEachNewExport() throws IOException {
+        Set<String> released = Set.copyOf(Files.readAllLines(RELEASED));
+        Set<String> words = Stream.of("docs/library", "docs/server")
+                .map(SourceTree.root()::resolve)
+                .flatMap(folder -> SourceTree.files(".md").stream().filter(page -> page.startsWith(folder)))
+                .flatMap(page -> Stream.of(SourceTree.read(page).split("\\W+")))
+                .collect(Collectors.toSet());
+        assertThat(CURRENT)
+                .filteredOn(line -> !released.contains(line) && !line.contains(" is a io.jangada.api.internal."))
+                .allMatch(line -> words.contains(line.replaceFirst("[ (:].*", "").replaceFirst(".*[.$]", "")));
+    }
+
+    @Test
+    void theManualAndTheJavadocMarkTheSamePackagesAsLowLevel() {
+        String[] parts = SourceTree.read(SourceTree.root().resolve("docs/library/api.md"))
+                .split("## Low-level packages");
+        Set<String> exported = CURRENT.stream()
+                .map(line -> line.replaceFirst("\\.[A-Z].*", ""))
+                .collect(Collectors.toSet());
+        List<String> checked = new ArrayList<>();
+        for (Path file : SourceTree.files("package-info.java")) {
+            String source = SourceTree.read(file);
+            String name = source.replaceFirst("(?s).*\npackage ([\\w.]+);.*", "$1");
+            if (exported.contains(name) && file.toString().contains("src/main/")) {
+                assertThat(parts[source.contains("Low-level API") ? 1 : 0]).contains("`" + name + "`");
+                checked.add(name);
+            }
+        }
+        assertThat(checked).contains("io.jangada.api", "io.jangada.core");
     }
 
     @Test

@@ -1,4 +1,8 @@
-/** The scenarios of the course by part and name, and the figures that the course has published for them. */
+/**
+ * The scenarios of the course by part and name, and the figures that the course has published for them.
+ *
+ * <p><b>Low-level API.</b> Most programs need nothing in this package.
+ */
 @NullMarked
 package io.jangada.testkit.lab.course;
 
