@@ -46,7 +46,7 @@
       <property name="checkHtml" value="false"/>
     </module>
     <module name="RegexpSinglelineJava">
-      <property name="format" value="@SuppressWarnings|CHECKSTYLE|NOSONAR"/>
+      <property name="format" value="@Suppress\w*Warnings|CHECKSTYLE|NOSONAR|(spotless|@formatter):off|@Disabled|@NullUnmarked|castToNonNull"/>
       <property name="message" value="Nothing is suppressed in this house: repair the cause."/>
       <property name="ignoreComments" value="true"/>
     </module>

@@ -1,5 +1,5 @@
 /**
- * The connections of clients: HTTP, gRPC, JSON and TLS, the memory budget, and the errors that clients receive. This
+ * The connections of clients: HTTP and TLS, the memory budget, and the errors that clients receive. This
  * package knows no service.
  */
 @NullMarked

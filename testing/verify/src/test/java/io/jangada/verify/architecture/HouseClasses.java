@@ -4,7 +4,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.jangada.verify.SourceTree;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,9 +35,5 @@ final class HouseClasses {
                 .flatMap(file -> export.matcher(SourceTree.read(file)).results())
                 .map(match -> match.group(1))
                 .collect(Collectors.toSet());
-    }
-
-    static JavaClasses in(Path folder) {
-        return new ClassFileImporter().importPath(folder);
     }
 }

@@ -21,10 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * The architecture rules that class files can show. {@link HouseRulesTest} applies them to the built modules, and
- * {@link PlantedViolationTest} to planted violations.
- */
+/** The architecture rules that class files can show. {@link HouseRulesTest} applies them to the built modules. */
 final class HouseRules {
     static final int MAX_FIELDS = 24;
     static final int MAX_MUTABLE_FIELDS = 15;
@@ -34,6 +31,9 @@ final class HouseRules {
      * interfaces and exceptions of their facade, so that they need no copies of them.
      */
     static final Set<String> FACADES = Set.of("io.jangada.node", "io.jangada.storage");
+
+    /** The plans, the scheduler and the events of the simulator are released in this package, and all parts use them. */
+    static final String SIMULATOR = "io.jangada.testkit.sim";
 
     /** The packages of the core from top to bottom. A package may use packages of its own line and of later lines. */
     static final List<Set<String>> CORE_ORDER = List.of(
@@ -188,6 +188,9 @@ final class HouseRules {
 
     private static boolean isSharedByFacade(JavaClass type) {
         JavaClass target = type.getBaseComponentType();
+        if (target.getPackageName().equals(SIMULATOR)) {
+            return !Set.of("Simulation", "SeedRun").contains(target.getSimpleName());
+        }
         return FACADES.contains(target.getPackageName())
                 && (target.isRecord() || target.isInterface() || target.isAssignableTo(Exception.class));
     }
