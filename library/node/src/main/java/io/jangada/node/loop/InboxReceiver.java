@@ -60,7 +60,7 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageR
     public void notSent(Message dropped) {
         Message message = ReplicaMessage.unwrap(dropped);
         exit.notSent(message);
-        if (Redelivery.isRequestOrAnswer(ExtensionCodec.decode(message))) {
+        if (RequestSubmitter.isRequestOrAnswer(ExtensionCodec.decode(message))) {
             inbox.notSent(message);
         }
     }

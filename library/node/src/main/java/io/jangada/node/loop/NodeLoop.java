@@ -27,6 +27,7 @@ import io.jangada.node.request.Failure;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.RequestErrors;
+import io.jangada.node.request.RestoreRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,9 +63,9 @@ public final class NodeLoop<R> implements Worker {
     private final DiskHealth disk;
     private final PublishedStatus status;
     private final RequestSubmitter<R> submitter;
-    private final Redelivery<R> redelivery;
-    private final RestoreDriver restores;
+    private final NodeConfig initialConfig;
     private final TimeEntries times;
+    private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
     private RaftStatus raftStatus;
@@ -94,9 +95,8 @@ public final class NodeLoop<R> implements Worker {
         this.disk = new DiskHealth(raftStatus.self());
         this.status = new PublishedStatus(statusOf(Health.RUNNING), applier::appliedIndex, disk::status, callbacks);
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
-        this.redelivery = new Redelivery<>(this, submitter, requests, executor, clock);
-        this.restores = new RestoreDriver(config, this, applier, inbox);
-        this.times = new TimeEntries(this, applier, clock);
+        this.initialConfig = config;
+        this.times = new TimeEntries(applier, clock);
     }
 
     private NodeStatus statusOf(Health health) {
@@ -187,7 +187,7 @@ public final class NodeLoop<R> implements Worker {
         takeMessages();
         if (failure == null) {
             // Before the commands, so that those which follow the call of a restore are rejected.
-            restores.run(clock.nanoTime());
+            advanceRestore(clock.nanoTime());
         }
         submitter.takeAll();
         if (failure == null) {
@@ -204,7 +204,24 @@ public final class NodeLoop<R> implements Worker {
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
-        return Math.min(times.run(nowNanos), restores.deadlineNanos(nowNanos));
+        Event time = times.dueEntry(raftStatus, nowNanos);
+        if (time != null) {
+            step(time);
+            times.attempted(raftStatus, nowNanos);
+        }
+        return Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
+    }
+
+    private void advanceRestore(long nowNanos) {
+        RestoreRequest request = inbox.restore();
+        if (request != null) {
+            if (restore == null) {
+                restore = new RestoreSteps(request, initialConfig, this, applier, inbox);
+            }
+            if (restore.run(nowNanos)) {
+                restore = null;
+            }
+        }
     }
 
     private void takeReports() {
@@ -226,9 +243,9 @@ public final class NodeLoop<R> implements Worker {
             } else if (report instanceof Inbox.ReplaceBy replacement) {
                 StateReplacement.run(replacement.stored(), this);
             } else if (report instanceof Inbox.Connected connected) {
-                redelivery.connected(connected.peer());
+                submitter.connected(connected.peer());
             } else if (report instanceof Inbox.NotSent notSent) {
-                redelivery.notSent(notSent.message());
+                submitter.notSent(notSent.message());
             }
         }
     }
@@ -358,7 +375,13 @@ public final class NodeLoop<R> implements Worker {
         timers.stopped();
         inbox.memory().close();
         requests.failAll(notSubmitted);
-        restores.fail(notSubmitted);
+        boolean mayTakeEffect = restore != null && restore.mayTakeEffect();
+        restore = null;
+        RestoreRequest request = inbox.restore();
+        if (request != null) {
+            inbox.restoreEnded(request);
+            request.future.fail(mayTakeEffect ? RestoreSteps.unknown("this node has stopped") : notSubmitted.get());
+        }
         submitter.failAll(notSubmitted);
     }
 

@@ -7,6 +7,13 @@ import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.message.ChangeRequest;
+import io.jangada.core.message.ChangeResponse;
+import io.jangada.core.message.ForwardRequest;
+import io.jangada.core.message.ForwardResponse;
+import io.jangada.core.message.Message;
+import io.jangada.core.message.ReadIndexRequest;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
@@ -19,7 +26,9 @@ import io.jangada.node.request.OpenBarriers;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestErrors;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,10 +36,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the requests of clients from the inbox, rejects those that cannot succeed, and submits the others to the core.
- * A part of the {@link NodeLoop}; only its thread uses this.
+ * Repeats those that were lost without a connection. A part of the {@link NodeLoop}; only its thread uses this.
  */
 final class RequestSubmitter<R> {
     private static final int REQUESTS_PER_TURN = 4096;
+    private static final int MAX_ANSWERS = 10_000;
     private static final Event ABORT = new Event.AbortTransfer();
 
     private final NodeConfig config;
@@ -42,6 +52,8 @@ final class RequestSubmitter<R> {
     private final DiskHealth disk;
     private final LoopMeter meter;
     private final Clock clock;
+    /** The answers that were not sent, in order. If there are too many, the oldest are dropped. */
+    private final Deque<Message> answers = new ArrayDeque<>();
 
     RequestSubmitter(
             NodeConfig config,
@@ -256,5 +268,55 @@ final class RequestSubmitter<R> {
             next.fail(why.get());
         }
         inbox.pollAbortTransfer();
+    }
+
+    /** Returns whether {@link #notSent} handles the loss of a message. Thread-safe. */
+    static boolean isRequestOrAnswer(Message message) {
+        return message instanceof ForwardRequest
+                || message instanceof ChangeRequest
+                || message instanceof ReadIndexRequest
+                || isAnswer(message);
+    }
+
+    private static boolean isAnswer(Message message) {
+        return message instanceof ForwardResponse || message instanceof ChangeResponse;
+    }
+
+    /**
+     * Handles a message that the transport has dropped. A request had no effect, and waits for a connection to the
+     * leader. An answer waits for the next connection. The protocol repeats all other messages.
+     */
+    void notSent(Message message) {
+        if (message instanceof ForwardRequest request) {
+            requests.notSent(request.requestId(), clock.nanoTime());
+        } else if (message instanceof ChangeRequest request) {
+            requests.notSent(request.requestId(), clock.nanoTime());
+        } else if (message instanceof ReadIndexRequest request) {
+            requests.notSent(request.requestId(), clock.nanoTime());
+        } else if (isAnswer(message)) {
+            if (answers.size() >= MAX_ANSWERS) {
+                answers.remove();
+            }
+            answers.add(message);
+        }
+    }
+
+    /** Repeats what was lost while there was no connection to this peer. */
+    void connected(NodeId peer) {
+        List<Message> again = new ArrayList<>();
+        answers.removeIf(answer -> answer.to().equals(peer) && again.add(answer));
+        RaftStatus status = loop.raftStatus();
+        boolean toLeader = !status.leads() && status.leader().equals(peer);
+        if (toLeader) {
+            // These commands may have arrived. They keep their ids, because a leader accepts each id at most once.
+            for (Request.Propose<R> command : requests.proposals().repeatUnanswered(status.term())) {
+                again.add(new ForwardRequest(status.self(), peer, command.term, command.id, command.command()));
+            }
+        }
+        again.forEach(executor::send);
+        if (toLeader) {
+            // Submits the held requests, as for a new leader.
+            submit(requests.leadershipChanged(status));
+        }
     }
 }

@@ -8,10 +8,12 @@ import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.SnapshotFailedException;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
+import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.LoggedBackup;
 import io.jangada.node.apply.StateRestorer;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +40,13 @@ final class RestoreSteps {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreSteps.class);
 
     /** The number of pieces that may wait for a majority or for this node's disk. It bounds the memory. */
-    static final int WINDOW = 8;
+    private static final int WINDOW = 8;
+
+    /** The interval at which an open restore looks at the progress of the applier and at an interrupt. */
+    private static final long POLL_NANOS = 10_000_000;
+
+    private static final int MAX_PIECE_BYTES = 256 << 10;
+    private static final int MIN_PIECE_BYTES = 32;
 
     private enum Step {
         RESERVE("waited for its start"),
@@ -69,20 +78,25 @@ final class RestoreSteps {
     /** The last entry of this restore, or the entry before the first. */
     private long lastIndex;
 
-    RestoreSteps(
-            RestoreRequest request,
-            NodeLoop<?> loop,
-            Applier<?> applier,
-            Inbox<?> inbox,
-            int pieceBytes,
-            long holdNanos) {
+    RestoreSteps(RestoreRequest request, NodeConfig config, NodeLoop<?> loop, Applier<?> applier, Inbox<?> inbox) {
         this.request = request;
         this.loop = loop;
         this.applier = applier;
         this.inbox = inbox;
-        this.pieceBytes = pieceBytes;
-        this.holdNanos = holdNanos;
+        // The uncommitted pieces and the entry that cancels them fit into one append. A follower whose disk the backup
+        // has filled accepts only that append.
+        int entryBytes = config.raft().limits().maxAppendBytes() / (WINDOW + 1);
+        int contentBytes = entryBytes - Entry.weightOf(LoggedBackup.MAX_HEADER_BYTES);
+        this.pieceBytes = Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, contentBytes));
+        this.holdNanos = Math.min(
+                config.raft().timing().electionTimeoutMaxNanos(),
+                TimeUnit.NANOSECONDS.convert(config.requestTimeout()) / 2);
         this.term = loop.raftStatus().term();
+    }
+
+    /** Returns the time at which a restore needs its next turn. */
+    static long deadlineNanos(@Nullable RestoreRequest request, long nowNanos) {
+        return request == null ? Long.MAX_VALUE : Math.min(nowNanos + POLL_NANOS, request.deadlineNanos);
     }
 
     /** Returns whether the deciding entry has been appended. */

@@ -2,14 +2,13 @@ package io.jangada.node.loop;
 
 import io.jangada.api.Timers;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.step.Event;
 import io.jangada.node.apply.Applier;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Makes a leader append its time when a timer of the state machine is due. A part of the {@link NodeLoop}; only its
- * thread uses this.
- */
+/** Decides when a leader appends its time for the timers of the state machine. Not thread-safe. */
 final class TimeEntries {
     /** The least distance of two entries. It limits the load from dense timers, and from one that is never removed. */
     private static final long PAUSE_NANOS = 10_000_000;
@@ -17,7 +16,6 @@ final class TimeEntries {
     /** The longest wait before the clock is read again, because it can be set forward. */
     private static final long MAX_WAIT_MILLIS = 10_000;
 
-    private final NodeLoop<?> loop;
     private final Applier<?> applier;
     private final Clock clock;
 
@@ -26,31 +24,41 @@ final class TimeEntries {
 
     private long index;
     private long attemptNanos;
+    private long deadlineNanos = Long.MAX_VALUE;
 
-    TimeEntries(NodeLoop<?> loop, Applier<?> applier, Clock clock) {
-        this.loop = loop;
+    TimeEntries(Applier<?> applier, Clock clock) {
         this.applier = applier;
         this.clock = clock;
     }
 
-    /** Appends the time if a timer is due. Returns the time of the next call. */
-    long run(long nowNanos) {
+    /** Returns the event that appends the time if a timer is due, and otherwise null. */
+    @Nullable
+    Event dueEntry(RaftStatus status, long nowNanos) {
         long dueMillis = applier.nextTimerMillis();
-        if (dueMillis == Timers.NEVER || !loop.raftStatus().leads()) {
-            return Long.MAX_VALUE;
+        if (dueMillis == Timers.NEVER || !status.leads()) {
+            deadlineNanos = Long.MAX_VALUE;
+            return null;
         }
         long nowMillis = clock.epochMillis();
         if (dueMillis > nowMillis) {
-            return nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.min(dueMillis - nowMillis, MAX_WAIT_MILLIS));
+            deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.min(dueMillis - nowMillis, MAX_WAIT_MILLIS));
+            return null;
         }
-        boolean waits = term == loop.raftStatus().term()
-                && (applier.appliedIndex() < index || nowNanos - attemptNanos < PAUSE_NANOS);
-        if (!waits) {
-            loop.step(new Event.AppendTime(nowMillis));
-            term = loop.raftStatus().term();
-            index = loop.raftStatus().lastIndex();
-            attemptNanos = nowNanos;
-        }
-        return nowNanos + PAUSE_NANOS;
+        deadlineNanos = nowNanos + PAUSE_NANOS;
+        boolean waits =
+                term == status.term() && (applier.appliedIndex() < index || nowNanos - attemptNanos < PAUSE_NANOS);
+        return waits ? null : new Event.AppendTime(nowMillis);
+    }
+
+    /** Records the status after the step with that event. */
+    void attempted(RaftStatus status, long nowNanos) {
+        term = status.term();
+        index = status.lastIndex();
+        attemptNanos = nowNanos;
+    }
+
+    /** Returns the time of the next call of {@link #dueEntry}. */
+    long deadlineNanos() {
+        return deadlineNanos;
     }
 }
