@@ -1,6 +1,8 @@
 package io.jangada.core;
 
 import io.jangada.core.DiskDamage.Copies;
+import io.jangada.core.config.Limits;
+import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.harness.CoreGroup;
 import io.jangada.core.harness.CoreNode;
 import io.jangada.core.harness.PlantedFault;
@@ -11,6 +13,7 @@ import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.Promised;
@@ -26,7 +29,26 @@ import java.util.function.Function;
  * <p>{@link Copies} states which copies survive on other nodes. Only with {@link Copies#WITH_NEIGHBOURS} must the group
  * serve again when the faults end. With the others, the membership changes as well.
  */
-final class DamageRun extends RandomRun {
+final class DamageRun {
+    /** So small that windows fill up and leaders must read entries from the disk. */
+    private static final Limits TIGHT = new Limits(64, 100, 3, 200, 400, 150, 20);
+
+    /**
+     * The faults of a run.
+     *
+     * @param size the number of initial voters
+     * @param snapshotOneIn a disk takes a snapshot in one of so many steps; 0 for never
+     * @param longestStepMillis the clock moves by less than this in one step
+     * @param slowRepairs whether entries for a damaged log take longer than an election
+     */
+    private record Faults(int size, int snapshotOneIn, int longestStepMillis, boolean slowRepairs) {}
+
+    private final SplittableRandom random;
+    final CoreGroup group;
+    private final Faults faults;
+    /** A node that is disconnected for a while, so that it falls behind; none if all are connected. */
+    private NodeId cutOff = NodeId.NONE;
+
     private final PlantedFault planted;
     private final boolean changesMembers;
     /** In one of so many power failures, all nodes fail together. */
@@ -48,7 +70,10 @@ final class DamageRun extends RandomRun {
     }
 
     private DamageRun(SplittableRandom random, PlantedFault planted, Copies copies, boolean changesMembers) {
-        super(random, faults(random, changesMembers));
+        this.random = random;
+        this.faults = faults(random, changesMembers);
+        this.group = new CoreGroup(
+                faults.size(), TIGHT, new SnapshotLimits(random.nextInt(4), 64, random.nextInt(2_000, 200_000)));
         this.planted = planted;
         this.changesMembers = changesMembers;
         this.allFailOneIn = copies == Copies.SOMEWHERE ? 2 : 4;
@@ -81,8 +106,7 @@ final class DamageRun extends RandomRun {
         return new Faults(size, snapshots ? 12 : 0, longestStepMillis, slowRepairs);
     }
 
-    @Override
-    void step() {
+    private void step() {
         int event = random.nextInt(100);
         if (event < 55 && !group.network().isEmpty()) {
             network();
@@ -148,13 +172,7 @@ final class DamageRun extends RandomRun {
         }
     }
 
-    @Override
-    boolean mayCompact() {
-        return !damage.needsEveryLog();
-    }
-
-    @Override
-    void changeLinks() {
+    private void changeLinks() {
         if (random.nextInt(100) == 0) {
             cutOff = random.nextBoolean() ? anyNode().id() : NodeId.NONE;
         }
@@ -201,5 +219,108 @@ final class DamageRun extends RandomRun {
                     "the disk of node " + node.id() + " still stores positions that it has acknowledged");
         }
         return true;
+    }
+
+    /** Starts two more nodes, which an operator can add. */
+    private void startSpares() {
+        group.join(group.nodes().size() + 1);
+        group.join(group.nodes().size() + 1);
+    }
+
+    private CoreNode anyNode() {
+        return group.node(random.nextInt(1, group.nodes().size() + 1));
+    }
+
+    void run(int steps) {
+        for (int step = 0; step < steps; step++) {
+            step();
+            if (step % 50 == 0) {
+                group.checkLogs();
+            }
+        }
+    }
+
+    /** Delivers, loses or duplicates a message, mostly one of the oldest. */
+    private void network() {
+        int position = Math.min(group.network().size() - 1, random.nextInt(4) == 0 ? random.nextInt(30) : 0);
+        Message next = group.network().get(position);
+        int fate = next.from().equals(cutOff) || next.to().equals(cutOff) ? 0 : random.nextInt(20);
+        if (faults.slowRepairs() && next instanceof RepairResponse && random.nextInt(8) > 0) {
+            group.network().add(group.network().remove(position));
+        } else if (fate == 0) {
+            group.network().remove(position);
+        } else {
+            if (fate == 1) {
+                group.network().add(next);
+            }
+            group.deliver(position);
+        }
+    }
+
+    private void disk(CoreNode node) {
+        if (node.isDown()) {
+            return;
+        }
+        if (faults.snapshotOneIn() > 0 && random.nextInt(faults.snapshotOneIn()) == 0 && !damage.needsEveryLog()) {
+            group.takeSnapshot(node);
+        } else if (node.hasTransfers() && random.nextBoolean()) {
+            group.transfer(node);
+        } else if (node.waitingLoads() > 0) {
+            group.load(node);
+        } else if (node.hasUnsynced()) {
+            group.sync(node, random.nextInt(1, 4));
+        }
+    }
+
+    private void time() {
+        group.moveClock(random.nextInt(faults.longestStepMillis()) * CoreGroup.MILLISECOND);
+        changeLinks();
+        CoreNode node = anyNode();
+        if (!node.isDown() && node.raft().nextDeadline() - group.now() <= 0) {
+            group.tick(node);
+        }
+    }
+
+    /**
+     * Ends the faults. The group must then elect a leader, commit a command and give all members the same log and
+     * state.
+     */
+    private void recover(int millis) {
+        for (CoreNode node : group.nodes()) {
+            if (node.isDown()) {
+                group.restart(node, random.nextLong());
+            }
+        }
+        group.pass(millis);
+        CoreNode leader = group.nodes().stream()
+                .filter(node -> node.status().leads())
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no leader: " + describe()));
+        int before = group.committed().size();
+        group.propose(leader);
+        group.pass(300);
+        require(group.committed().size() == before + 1, "the new command is not committed");
+        Membership membership = leader.status().currentMembership();
+        require(!membership.isJoint() && membership.promotions().isEmpty(), "a membership change is not finished");
+        for (NodeId member : membership.members()) {
+            CoreNode node = group.node(member.value());
+            require(node.log().lastIndex() == leader.log().lastIndex(), "node " + member + " has another log");
+            require(node.appliedIndex() == leader.log().lastIndex(), "node " + member + " has not applied everything");
+        }
+        group.checkLogs();
+    }
+
+    private void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new AssertionError(problem + ": " + describe());
+        }
+    }
+
+    private String describe() {
+        StringBuilder text = new StringBuilder();
+        for (CoreNode node : group.nodes()) {
+            text.append("\n  ").append(node.status());
+        }
+        return text.toString();
     }
 }
