@@ -15,6 +15,7 @@ import io.jangada.core.model.Salvage;
 import io.jangada.core.model.TermStart;
 import io.jangada.core.step.WriteBatch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +30,7 @@ public final class MemoryStorage implements Storage {
     private long baseIndex;
     private long baseTerm;
     public boolean failSync;
+    public boolean failReads;
     public StorageSpace space = StorageSpace.UNLIMITED;
     public int spaceAsked;
     int syncs;
@@ -128,6 +130,9 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public synchronized List<Entry> read(long fromIndex, long toIndex, int maxBytes) {
+        if (failReads) {
+            throw new UncheckedIOException(new IOException("the sector is unreadable"));
+        }
         if (!afterGap.isEmpty() && fromIndex >= afterGap.get(0).index()) {
             int at = (int) (fromIndex - afterGap.get(0).index());
             int end = (int) Math.min(afterGap.size(), at + toIndex - fromIndex + 1);

@@ -154,6 +154,17 @@ class RestoreTest {
     }
 
     @Test
+    void aFailedLogIsNotReportedAsABadBackup() {
+        Restore restore = halfRestore(MINUTE);
+        group.storage(id(leader)).failReads = true;
+        read(2);
+
+        assertThat(failureOf(restore.future()))
+                .isInstanceOf(SnapshotFailedException.class)
+                .hasMessageContaining("Check the disk of the leader");
+    }
+
+    @Test
     void commandsAreRejectedAndReadsAreServedDuringARestore() {
         LocalNode<String> follower = group.followerOf(leader);
         Restore restore = leader.restore(backup("a,b"), reads::add, MINUTE);

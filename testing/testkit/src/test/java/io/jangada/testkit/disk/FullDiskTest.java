@@ -232,6 +232,27 @@ class FullDiskTest {
         }
     }
 
+    /** Continuing a transfer writes its file again, which needs space on a file system that copies on write. */
+    @Test
+    void aTransferThatCannotBeContinuedDoesNotPreventTheStart() throws IOException {
+        try (SegmentedLog log = open();
+                SnapshotFiles snapshots = SnapshotFiles.open(log, SnapshotRun.OPTIONS)) {
+            SnapshotMeta arriving = new SnapshotMeta(100, 1, MEMBERS, 20_000, 7);
+            snapshots.stage(new SnapshotRequest(NodeId.of(0xb), NodeId.of(0xa), 1, arriving, 0, new byte[9_000]));
+        }
+        assertThat(disk.list()).contains("incoming.tmp");
+        disk.setFaults((operation, number, file) -> {
+            if (operation == DiskOperation.WRITE && file.equals("incoming.tmp")) {
+                throw new IOException("No space left on device");
+            }
+        });
+        try (SegmentedLog log = open();
+                SnapshotFiles snapshots = SnapshotFiles.open(log, SnapshotRun.OPTIONS)) {
+            assertThat(disk.list()).doesNotContain("incoming.tmp");
+            assertThat(snapshots.newest()).isEmpty();
+        }
+    }
+
     /**
      * The log and the snapshots share the folder. After a failed sync, the log's next sync could succeed although data
      * is lost.

@@ -31,16 +31,6 @@ class HostSimulationTest {
         }
     }
 
-    @Test
-    void aReplicaStartsWithAnInterruptedTransferOnAFullDisk() throws Exception {
-        requireNoViolation(685_634_257_233L, 1);
-    }
-
-    @Test
-    void aFailedLogIsNotReportedAsABadBackup() throws Exception {
-        requireNoViolation(685_634_269_290L, 1);
-    }
-
     /** Uses new seeds in each run, and prints the first one. {@code -Dsim.from} repeats them. */
     @Test
     @Tag("long")
