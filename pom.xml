@@ -82,8 +82,8 @@
     <!-- The house's size limit of a file in lines (config/checkstyle.xml): main code, then tests. -->
     <jangada.main.lines>500</jangada.main.lines>
     <jangada.test.lines>700</jangada.test.lines>
-    <!-- The profile `ci` also runs the tests with the tag `slow`, and the profile `long` runs all tests. -->
-    <jangada.excluded.tags>slow | long</jangada.excluded.tags>
+    <!-- The profile `ci` also runs the tag `slow`, .ci/release the tag `release`, and the profile `long` all tests. -->
+    <jangada.excluded.tags>slow | release | long</jangada.excluded.tags>
     <!-- True in the profile `long`: some tests then repeat their random runs more often. -->
     <jangada.long>false</jangada.long>
     <!-- The JVMs that run the test classes of a module side by side. -->
@@ -578,7 +578,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- Tests that the option "-Dtest" names run even if they are slow. -->
+      <!-- Tests that the option "-Dtest" names run even if they have the tag `slow` or `release`. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -593,7 +593,7 @@
       <!-- Adds the slow tests, and the type and null checks of all tests: mvn -Pci verify -->
       <id>ci</id>
       <properties>
-        <jangada.excluded.tags>long</jangada.excluded.tags>
+        <jangada.excluded.tags>release | long</jangada.excluded.tags>
         <jangada.test.checks>${jangada.checks}</jangada.test.checks>
       </properties>
     </profile>

@@ -13,31 +13,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trap of other Raft implementations, or a fault that this project has fixed. The files in {@code known-bugs} list
- * them, in the format that {@code docs/internals/planted-bugs.md} describes.
+ * A trap of other Raft implementations, a fault that this project has fixed, or a bug for one checker of the simulator.
+ * The files in {@code known-bugs} list them, in the format that {@code docs/internals/planted-bugs.md} describes.
  *
  * @param notes the lines of the form {@code key: value}
  * @param edits the changes of the source code that plant the bug; empty if there are none
  */
-record KnownBug(String name, String description, Map<String, String> notes, String edits) {
+public record KnownBug(String name, String description, Map<String, String> notes, String edits) {
     private static final Path RESOURCES = Path.of("src/test/resources");
     private static final Set<String> KEYS =
-            Set.of("explorer", "needs", "disks", "lasting", "planted", "absent", "outside", "gap");
+            Set.of("explorer", "checkers", "needs", "only", "disks", "lasting", "absent", "outside");
 
-    KnownBug {
+    public KnownBug {
         notes = Map.copyOf(notes);
     }
 
     static List<KnownBug> all() {
         List<KnownBug> bugs = new ArrayList<>();
-        for (String file : List.of("traps", "fixed")) {
+        for (String file : List.of("traps", "fixed", "checks")) {
             String[] sections = ("\n" + read("known-bugs/" + file + ".edits")).split("\n== ", -1);
             Stream.of(sections).skip(1).map(KnownBug::parse).forEach(bugs::add);
         }
         return bugs;
     }
 
-    static KnownBug named(String name) {
+    public static KnownBug named(String name) {
         return all().stream().filter(bug -> bug.name.equals(name)).findFirst().orElseThrow();
     }
 
@@ -57,8 +57,7 @@ record KnownBug(String name, String description, Map<String, String> notes, Stri
                 throw new IllegalArgumentException(lines.get(0) + " has the key '" + note[0] + "'; use one of " + KEYS);
             }
         }
-        String shared = "sim-bugs/" + notes.get("planted") + ".edits";
-        String edits = Files.exists(RESOURCES.resolve(shared)) ? read(shared) : section.substring(editsAt);
+        String edits = section.substring(editsAt);
         return new KnownBug(lines.get(0), String.join(" ", description).strip(), notes, edits.stripTrailing());
     }
 
@@ -81,13 +80,6 @@ record KnownBug(String name, String description, Map<String, String> notes, Stri
         return notes.getOrDefault("absent", notes.get("outside"));
     }
 
-    /** Returns the bug of the simulator's own tests that is the same as this one, or null. */
-    @Nullable
-    PlantedBug planted() {
-        String planted = note("planted");
-        return planted == null ? null : PlantedBug.valueOf(planted);
-    }
-
     /** Returns whether the simulator searches for this bug with {@link LogDecayRun} instead of a cluster. */
     boolean needsOnlyALog() {
         return "one log".equals(note("disks"));
@@ -98,6 +90,7 @@ record KnownBug(String name, String description, Map<String, String> notes, Stri
         return switch (notes.getOrDefault("disks", "intact")) {
             case "intact" -> "";
             case "one log" -> " of one log";
+            case "shared" -> " on hosts";
             case "lost snapshots" -> " with lost snapshots";
             default -> " with damage";
         };
@@ -106,19 +99,18 @@ record KnownBug(String name, String description, Map<String, String> notes, Stri
     /** Returns the plan of this seed, or null if it lacks a fault or an activity that this bug needs. */
     @Nullable
     FaultPlan planFor(long seed) {
-        PlantedBug planted = planted();
-        if (planted != null) {
-            return planted.canShow(planted.plan(seed)) ? planted.plan(seed) : null;
-        }
         FaultPlan plan =
                 switch (notes.getOrDefault("disks", "intact")) {
                     case "intact", "one log" -> FaultPlan.of(seed);
+                    case "shared" -> FaultPlan.onHosts(seed);
                     case "damaged" -> FaultPlan.decaying(seed);
                     case "lost snapshots" -> LostSnapshotPlans.of(seed);
                     default ->
                         throw new IllegalArgumentException(name + " has the disks '" + note("disks")
-                                + "'; use damaged, lost snapshots or one log");
+                                + "'; use damaged, shared, lost snapshots or one log");
                 };
+        String only = note("only");
+        plan = only == null ? plan : withOnly(Fault.valueOf(only), plan);
         for (String need : notes.getOrDefault("needs", "").split(" ", -1)) {
             if (!need.isEmpty() && has(plan, need.replace("!", "")) == need.startsWith("!")) {
                 return null;
@@ -133,6 +125,31 @@ record KnownBug(String name, String description, Map<String, String> notes, Stri
                 return plan.has(fault);
             }
         }
-        return need.equals("three") ? plan.nodes() >= 3 : plan.has(Activity.valueOf(need));
+        return switch (need) {
+            case "three" -> plan.nodes() >= 3;
+            case "even" -> plan.nodes() % 2 == 0;
+            case "spares" -> plan.operations().spares() > 0;
+            default -> plan.has(Activity.valueOf(need));
+        };
+    }
+
+    /** Returns a plan whose other faults cannot interrupt the sequence that this fault starts. */
+    private static FaultPlan withOnly(Fault fault, FaultPlan plan) {
+        return new FaultPlan(
+                plan.nodes(),
+                plan.timing(),
+                plan.limits(),
+                Set.of(fault),
+                plan.network(),
+                plan.disk(),
+                plan.faultIntervalNanos(),
+                plan.chaosNanos(),
+                0,
+                plan.clients(),
+                plan.keys(),
+                plan.thinkNanos(),
+                plan.maxPayloadBytes(),
+                plan.operations(),
+                plan.decay());
     }
 }

@@ -10,23 +10,27 @@ import org.jspecify.annotations.Nullable;
 /** Searches for a {@link KnownBug} with the explorer and the simulator. Each search ends at its first violation. */
 final class KnownBugSearch {
     /** The beginning of the result of a search without a violation. */
-    static final String NOT_FOUND = "not ";
+    private static final String NOT_FOUND = "not ";
 
-    /** The result of a search that cannot run the changed code, or has no world with the fault that the bug needs. */
+    /** The result of a search that is not needed, or that lacks the changed code or the fault that the bug needs. */
     static final String NOT_RUN = "–";
 
     private final KnownBug bug;
-    private final @Nullable DefectiveCopy copy;
+    private final DefectiveCopy copy;
 
     KnownBugSearch(KnownBug bug) {
         this.bug = bug;
-        this.copy = bug.edits().isEmpty() ? null : DefectiveCopy.withEdits(bug.name(), bug.edits());
+        this.copy = DefectiveCopy.withEdits(bug.name(), bug.edits());
+    }
+
+    static boolean isFound(String result) {
+        return !result.startsWith(NOT_FOUND) && !result.equals(NOT_RUN);
     }
 
     /** Returns the result of the explorer as a cell of the table. */
     String explore() {
         String worlds = bug.note("explorer");
-        if (worlds == null || copy == null) {
+        if (worlds == null) {
             return NOT_RUN;
         }
         String result = copy.call(Worlds.class, "search", worlds.contains(" ") ? worlds : worlds + " small");
@@ -44,11 +48,11 @@ final class KnownBugSearch {
             do {
                 seed++;
             } while (bug.planFor(seed) == null);
-            String violation = withBug(seed);
+            String violation = copy.call(KnownBugSearch.class, "runInCopy", bug.name() + " " + seed);
             if (!violation.isEmpty()) {
                 System.out.println(bug.name() + ", seed " + seed + ": "
                         + violation.lines().findFirst().orElse(""));
-                String without = run(bug, seed, LocalNodeProcess::start);
+                String without = run(bug, seed);
                 if (!without.isEmpty()) {
                     throw new AssertionError("seed " + seed + " also fails without " + bug.name() + ": " + without);
                 }
@@ -61,20 +65,14 @@ final class KnownBugSearch {
         return NOT_FOUND + "in " + limit + " runs";
     }
 
-    private String withBug(long seed) {
-        return copy != null
-                ? copy.call(KnownBugSearch.class, "runInCopy", bug.name() + " " + seed)
-                : run(bug, seed, new PlantedBugFactory(Objects.requireNonNull(bug.planted())));
-    }
-
     /** Runs in a copy of all classes that contains the bug. */
     static String runInCopy(String bugAndSeed) {
         String[] words = bugAndSeed.split(" ", 2);
-        return run(KnownBug.named(words[0]), Long.parseLong(words[1]), LocalNodeProcess::start);
+        return run(KnownBug.named(words[0]), Long.parseLong(words[1]));
     }
 
     /** Returns the violation of this seed, beginning with the name of its checker; empty if there is none. */
-    private static String run(KnownBug bug, long seed, SimProcess.Factory factory) {
+    private static String run(KnownBug bug, long seed) {
         if (bug.needsOnlyALog()) {
             return describe(LogDecayRun.of(seed, false).violation());
         }
@@ -82,7 +80,7 @@ final class KnownBugSearch {
         SafetyViolation violation = lasting != null
                 ? AvailabilityRun.of(seed, LastingFailure.valueOf(lasting), false)
                         .violation()
-                : Simulation.run(seed, Objects.requireNonNull(bug.planFor(seed)), factory)
+                : Simulation.run(seed, Objects.requireNonNull(bug.planFor(seed)), LocalNodeProcess::start)
                         .violation();
         return describe(violation);
     }

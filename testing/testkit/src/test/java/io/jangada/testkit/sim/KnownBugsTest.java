@@ -1,69 +1,95 @@
 package io.jangada.testkit.sim;
 
-import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testkit.lab.defects.DefectiveCopy;
-import io.jangada.testkit.sim.KnownBugTable.Row;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Plants each {@link KnownBug}, and generates the table that says which search finds it. */
+/** Plants each {@link KnownBug}, and prints a table that says which search has found it. */
 class KnownBugsTest {
     private static final int RUNS = Integer.getInteger("bug.runs", 1_000);
+    private static final String SELECTED = System.getProperty("bug", ".*");
+    private static final boolean BOTH_SEARCHES = Boolean.getBoolean("bug.both");
 
-    private static List<KnownBug> planted() {
-        return KnownBug.all().stream()
-                .filter(bug -> bug.whyNotPlanted() == null)
-                .toList();
+    /** One bug each of disks, replication, reads and clients. The first seeds show them. */
+    private static final String SAMPLE = "VOTE_NOT_WRITTEN|COMMIT_TAKEN_TOO_FAR|READ_WITHOUT_A_ROUND|PROPOSED_TWICE";
+
+    private static final Map<String, String> ROWS = new ConcurrentSkipListMap<>();
+
+    private static Stream<KnownBug> planted() {
+        return KnownBug.all().stream().filter(bug -> bug.whyNotPlanted() == null);
     }
 
-    /** {@code -Dbug} selects bugs by a regular expression, and {@code -Dbug.search} one of the two searches. */
     @TestFactory
-    @Tag("long")
-    Stream<DynamicTest> eachBugIsFoundOrIsAnOpenGap() {
-        return planted().stream()
-                .filter(bug -> bug.name().matches(System.getProperty("bug", ".*")))
+    @Tag("slow")
+    Stream<DynamicTest> aSampleIsFound() {
+        return searches(planted().filter(bug -> bug.name().matches(SAMPLE)));
+    }
+
+    @TestFactory
+    @Tag("release")
+    @Execution(ExecutionMode.CONCURRENT)
+    Stream<DynamicTest> allOtherBugsAreFound() {
+        KnownBug.all().stream()
+                .filter(bug -> bug.whyNotPlanted() != null && bug.name().matches(SELECTED))
+                .forEach(bug -> addRow(bug, "not planted", String.valueOf(bug.whyNotPlanted())));
+        return searches(planted().filter(bug -> !bug.name().matches(SAMPLE)));
+    }
+
+    private static Stream<DynamicTest> searches(Stream<KnownBug> bugs) {
+        return bugs.filter(bug -> bug.name().matches(SELECTED))
                 .map(bug -> DynamicTest.dynamicTest(bug.name(), () -> search(bug)));
     }
 
-    private static void search(KnownBug bug) throws IOException {
-        String only = System.getProperty("bug.search", "");
+    private static void search(KnownBug bug) {
         KnownBugSearch search = new KnownBugSearch(bug);
-        String explorer = only.equals("simulator") ? null : search.explore();
-        String simulator = only.equals("explorer") ? null : search.simulate(RUNS);
-        KnownBugTable table = new KnownBugTable();
-        Row before = requireNonNullElse(table.rowOf(bug), new Row(KnownBugSearch.NOT_RUN, KnownBugSearch.NOT_RUN));
-        Row row = new Row(
-                requireNonNullElse(explorer, before.explorer()), requireNonNullElse(simulator, before.simulator()));
-        table.update(bug, row);
-        assertFoundOrGap(bug, row);
+        String checkers = bug.note("checkers");
+        String explorer = search.explore();
+        boolean simulates = BOTH_SEARCHES || checkers != null || !KnownBugSearch.isFound(explorer);
+        String simulator = simulates ? search.simulate(RUNS) : KnownBugSearch.NOT_RUN;
+        addRow(bug, explorer, simulator);
+
+        assertThat(List.of(explorer, simulator)).as(bug.name()).anyMatch(KnownBugSearch::isFound);
+        if (checkers != null) {
+            assertThat(checkers.split(" ")).as("%s: %s", bug.name(), simulator).anyMatch(simulator::endsWith);
+        }
     }
 
-    private static void assertFoundOrGap(KnownBug bug, Row row) {
-        assertThat(row.isFound() || bug.note("gap") != null)
-                .as("%s is found, or has a line 'gap:'; %s", bug.name(), row)
-                .isTrue();
+    private static void addRow(KnownBug bug, String explorer, String simulator) {
+        ROWS.put(bug.name(), String.join(" | ", "| " + bug.name(), bug.description(), explorer, simulator + " |\n"));
+    }
+
+    @AfterAll
+    static void printTable() throws IOException {
+        String table = "| bug | effect | explorer | simulator |\n|---|---|---|---|\n"
+                + String.join("", ROWS.values());
+        System.out.print(table);
+        Files.writeString(Path.of("target", "planted-bugs.txt"), table);
     }
 
     @Test
     void eachBugStillMatchesTheCode() throws IOException {
-        for (KnownBug bug : planted()) {
-            if (bug.planted() == null || !bug.edits().isEmpty()) {
-                DefectiveCopy.requireMatch(bug.name(), bug.edits());
-            }
+        for (KnownBug bug : planted().toList()) {
+            DefectiveCopy.requireMatch(bug.name(), bug.edits());
         }
     }
 
     @Test
     void eachTrapHasABugOrAReason() throws IOException {
-        List<Integer> traps = Files.readAllLines(KnownBugTable.PAGE.resolveSibling("traps.md")).stream()
+        List<Integer> traps = Files.readAllLines(Path.of("../../docs/internals/traps.md")).stream()
                 .filter(line -> line.matches("\\| \\d+ .*"))
                 .map(line -> Integer.valueOf(line.split(" ", 3)[1]))
                 .toList();
@@ -76,19 +102,5 @@ class KnownBugsTest {
                         .distinct())
                 .isNotEmpty()
                 .isEqualTo(traps);
-    }
-
-    @Test
-    void thePageHasTheResultsForEachBug() throws IOException {
-        KnownBugTable table = new KnownBugTable();
-        for (KnownBug bug : planted()) {
-            Row row = table.rowOf(bug);
-            if (row == null) {
-                throw new AssertionError(
-                        "The page lacks " + bug.name() + ". Run this test with -Plong -Dbug=" + bug.name());
-            }
-            assertFoundOrGap(bug, row);
-        }
-        assertThat(KnownBugTable.PAGE).hasContent(table.text());
     }
 }

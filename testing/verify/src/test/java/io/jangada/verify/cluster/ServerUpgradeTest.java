@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Follows docs/upgrading.md with real builds of the earlier releases, under load. */
-@Tag("long")
+@Tag("release")
 @Timeout(3_600)
 final class ServerUpgradeTest {
     private static final int CLIENTS = 12;

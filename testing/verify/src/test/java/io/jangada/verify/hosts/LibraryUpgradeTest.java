@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Follows docs/upgrading.md with hosts and single nodes, under load. The program is compiled against a real build of an
  * earlier release, and then runs with that release and with this build.
  */
-@Tag("long")
+@Tag("release")
 @Timeout(3_600)
 final class LibraryUpgradeTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);

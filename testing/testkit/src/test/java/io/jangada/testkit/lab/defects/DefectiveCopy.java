@@ -40,7 +40,7 @@ public final class DefectiveCopy extends ClassLoader {
     }
 
     /** Creates a copy with the changes in this resource, whose format {@link Edit#parse} defines. */
-    public static DefectiveCopy of(String name, String resource) {
+    static DefectiveCopy of(String name, String resource) {
         return of(name, Edit.load(resource));
     }
 
