@@ -19,6 +19,7 @@
 
   <modules>
     <module>bom</module>
+    <module>testing/ports</module>
     <module>library/core</module>
     <module>library/api</module>
     <module>library/node</module>

@@ -21,8 +21,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Most tests start servers and wait for them. -->
     <jangada.test.forks>3</jangada.test.forks>
-    <!-- The clients of OverloadTest receive 20 responses of 50 MB at the same time. -->
-    <jangada.test.args>-XX:MaxDirectMemorySize=3g -Dlogback.configurationFile=io/jangada/server/logback.xml</jangada.test.args>
+    <jangada.test.args>-Dlogback.configurationFile=io/jangada/server/logback.xml</jangada.test.args>
   </properties>
 
   <dependencies>
@@ -124,6 +123,12 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-test-ports</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

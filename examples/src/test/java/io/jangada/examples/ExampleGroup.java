@@ -2,6 +2,7 @@ package io.jangada.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,7 @@ final class ExampleGroup implements AutoCloseable {
     ExampleGroup(Class<?> program, Path folder) throws IOException {
         this.program = program;
         this.folder = folder;
-        this.addresses = FreeAddresses.take(NODES);
+        this.addresses = FreePorts.addresses(NODES);
         for (int id = 1; id <= NODES; id++) {
             nodes.add(start(id));
         }

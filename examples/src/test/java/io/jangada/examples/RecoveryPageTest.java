@@ -9,6 +9,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.ports.FreePorts;
 import io.jangada.storage.ForcedMembership;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.NodeFolder;
@@ -36,7 +37,7 @@ final class RecoveryPageTest {
 
     RecoveryPageTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.address = FreeAddresses.take(1).get(0);
+        this.address = FreePorts.addresses(1).get(0);
     }
 
     private RaftNode<String> start(ReplicatedMap map, Path data) throws IOException {

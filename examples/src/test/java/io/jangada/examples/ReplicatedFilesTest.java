@@ -7,6 +7,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ final class ReplicatedFilesTest {
 
     ReplicatedFilesTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.addresses = FreeAddresses.take(3);
+        this.addresses = FreePorts.addresses(3);
     }
 
     @BeforeEach

@@ -13,6 +13,7 @@ import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class ShardedStoreTest {
 
     @Test
     void aShardMovesAndReturnsAfterARestartWithoutLosingOrDoublingCommands(@TempDir Path folder) throws Exception {
-        List<String> addresses = FreeAddresses.take(4);
+        List<String> addresses = FreePorts.addresses(4);
         Matcher first = run(addresses, folder);
         Matcher second = run(addresses, folder);
         assertThat(first.group(2)).isEqualTo("4");
@@ -44,7 +45,7 @@ final class ShardedStoreTest {
 
     @Test
     void aMoveWaitsForAStepThatTookEffectAfterAnUnknownOutcome(@TempDir Path folder) throws Exception {
-        List<String> addresses = FreeAddresses.take(3);
+        List<String> addresses = FreePorts.addresses(3);
         GroupId shard = new GroupId(1);
         try (ShardHost staying = new ShardHost(NodeId.of(1), addresses.get(0), folder.resolve("1"));
                 ShardHost from = new ShardHost(NodeId.of(2), addresses.get(1), folder.resolve("2"));
@@ -61,7 +62,7 @@ final class ShardedStoreTest {
 
     @Test
     void aMoveDoesNotTrustAMemberThatHasMissedThePreviousMove(@TempDir Path folder) throws Exception {
-        List<String> addresses = FreeAddresses.take(3);
+        List<String> addresses = FreePorts.addresses(3);
         GroupId shard = new GroupId(1);
         try (ShardHost staying = new ShardHost(NodeId.of(1), addresses.get(0), folder.resolve("1"));
                 ShardHost first = new ShardHost(NodeId.of(2), addresses.get(1), folder.resolve("2"));

@@ -7,6 +7,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
+import io.jangada.ports.FreePorts;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionOptions;
@@ -84,7 +85,7 @@ class CallerMistakesTest {
     }
 
     private void startThree() throws IOException {
-        List<String> addresses = FreeAddresses.take(3);
+        List<String> addresses = FreePorts.addresses(3);
         for (int self = 1; self <= 3; self++) {
             Recording machine = new Recording();
             machines.add(machine);

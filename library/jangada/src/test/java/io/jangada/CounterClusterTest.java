@@ -9,6 +9,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class CounterClusterTest {
 
     CounterClusterTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.addresses = FreeAddresses.take(3);
+        this.addresses = FreePorts.addresses(3);
     }
 
     @BeforeEach

@@ -10,6 +10,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,9 +81,9 @@ class ForeignGroupTest {
     void twoGroupsAreNeverMixed(@TempDir Path folder) throws Exception {
         Words atOne = new Words();
         Words atTwo = new Words();
-        String addressOfTwo = FreeAddresses.take(1).get(0);
+        String addressOfTwo = FreePorts.addresses(1).get(0);
         try (RaftNode<Integer> one = startAlone(
-                atOne, folder.resolve("1"), ONE, FreeAddresses.take(1).get(0), "one")) {
+                atOne, folder.resolve("1"), ONE, FreePorts.addresses(1).get(0), "one")) {
             try (RaftNode<Integer> two = startAlone(atTwo, folder.resolve("2"), TWO, addressOfTwo, "two")) {
                 // Gives this group the later term: a node follows a leader with a later term.
                 for (long next = one.status().raft().term() + 1; next <= 4; next++) {

@@ -13,6 +13,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
@@ -42,7 +43,7 @@ class HostAdviceTest {
 
     private static final NodeId SECOND = NodeId.of(2);
 
-    private final List<String> addresses = FreeAddresses.take(2);
+    private final List<String> addresses = FreePorts.addresses(2);
     private final LogLines log = new LogLines("io.jangada");
     private final Path folder;
 

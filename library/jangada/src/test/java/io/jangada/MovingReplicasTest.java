@@ -13,6 +13,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.ReplicaIncarnation;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -36,7 +37,7 @@ class MovingReplicasTest {
     private static final byte[] LINE = {'a'};
 
     private final Path folder;
-    private final List<String> addresses = FreeAddresses.take(2);
+    private final List<String> addresses = FreePorts.addresses(2);
     private final Map<Integer, RaftHost> hosts = new TreeMap<>();
 
     MovingReplicasTest(@TempDir Path folder) throws IOException {

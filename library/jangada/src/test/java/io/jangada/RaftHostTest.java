@@ -12,6 +12,7 @@ import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.WorkerPool;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.KeyedCertificate;
@@ -198,7 +199,7 @@ class RaftHostTest {
 
     @Test
     void groupsOverTlsSurviveTheLossOfAHost() throws IOException {
-        List<String> addresses = FreeAddresses.take(3);
+        List<String> addresses = FreePorts.addresses(3);
         KeyedCertificate authority =
                 KeyedCertificate.selfSigned(CertificateProfile.authority("CA", Duration.ofDays(1)));
         Path trusted = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());

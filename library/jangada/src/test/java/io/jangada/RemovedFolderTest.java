@@ -10,6 +10,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class RemovedFolderTest {
     private final Path folder;
-    private final List<String> addresses = FreeAddresses.take(2);
+    private final List<String> addresses = FreePorts.addresses(2);
 
     RemovedFolderTest(@TempDir Path folder) throws IOException {
         this.folder = folder;

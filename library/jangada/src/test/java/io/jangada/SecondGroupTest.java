@@ -12,6 +12,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.storage.NodeFolder;
 import io.jangada.transport.TcpTransport;
 import io.jangada.transport.TransportTiming;
@@ -36,7 +37,7 @@ class SecondGroupTest {
     private static final Timing PATIENT = Timing.ofMillis(50, 200, 15_000);
 
     private final Path folder;
-    private final List<String> addresses = FreeAddresses.take(3);
+    private final List<String> addresses = FreePorts.addresses(3);
     private Resources running = new Resources();
 
     SecondGroupTest(@TempDir Path folder) throws IOException {

@@ -10,6 +10,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,7 @@ class SendQueuesTest {
     private static final int GROUPS = 5;
     private static final int COMMANDS = 40;
 
-    private final List<String> addresses = FreeAddresses.take(2);
+    private final List<String> addresses = FreePorts.addresses(2);
     private final List<TcpTransport> transports = new ArrayList<>();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final RaftHost leaders = host(1);

@@ -7,6 +7,7 @@ import io.jangada.api.StateMachine;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.ports.FreePorts;
 import io.jangada.session.Proposer;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -53,7 +54,7 @@ class SessionClusterTest {
 
     SessionClusterTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.addresses = FreeAddresses.take(3);
+        this.addresses = FreePorts.addresses(3);
     }
 
     @BeforeEach

@@ -7,6 +7,7 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +24,7 @@ class StartErrorTest {
 
     StartErrorTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.address = FreeAddresses.take(1).get(0);
+        this.address = FreePorts.addresses(1).get(0);
         this.id = NodeId.of(Long.parseLong(address.substring(address.indexOf(':') + 1)));
     }
 

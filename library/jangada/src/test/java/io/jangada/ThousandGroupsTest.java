@@ -6,6 +6,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.WorkerPool;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class ThousandGroupsTest {
 
     ThousandGroupsTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.addresses = FreeAddresses.take(3);
+        this.addresses = FreePorts.addresses(3);
     }
 
     @AfterEach

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.x509.CertificateProfile;
 import io.jangada.transport.x509.CertificateProfile.Use;
@@ -38,7 +39,7 @@ class TlsClusterTest {
 
     TlsClusterTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.addresses = FreeAddresses.take(3);
+        this.addresses = FreePorts.addresses(3);
     }
 
     @AfterEach

@@ -11,6 +11,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.WorkerPool;
+import io.jangada.ports.FreePorts;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
@@ -109,7 +110,7 @@ class TwoGroupsOverTcpTest {
     @BeforeEach
     void start() throws IOException {
         long id = 1;
-        for (String address : FreeAddresses.take(3)) {
+        for (String address : FreePorts.addresses(3)) {
             int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
             addresses.put(NodeId.of(id), InetSocketAddress.createUnresolved("127.0.0.1", port));
             id++;

@@ -10,6 +10,7 @@ import io.jangada.api.Witness;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionOptions;
@@ -33,7 +34,7 @@ class WitnessClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path folder;
-    private final List<String> addresses = FreeAddresses.take(3);
+    private final List<String> addresses = FreePorts.addresses(3);
     private final List<RaftNode<?>> started = new ArrayList<>();
 
     WitnessClusterTest(@TempDir Path folder) throws IOException {

@@ -11,6 +11,7 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
 import io.jangada.session.SessionOptions;
@@ -18,16 +19,11 @@ import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,9 +40,6 @@ import org.springframework.context.annotation.Primary;
 /** Starts real applications, whose nodes use folders and ports. */
 @Timeout(180)
 class StarterTest {
-    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
-    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
-
     private final Path folder;
 
     StarterTest(@TempDir Path folder) {
@@ -154,13 +147,13 @@ class StarterTest {
     /** With election timeouts of minutes, only a transfer can make the other node the leader. */
     @Test
     void aLeaderTransfersItsLeadershipAtShutdown() throws IOException {
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + FreePorts.next();
         try (var second = start(
                 Tickets.class,
                 "jangada.id=2",
                 "jangada.join=true",
                 "jangada.members.2=" + address,
-                "jangada.members.1=127.0.0.1:" + freePort(),
+                "jangada.members.1=127.0.0.1:" + FreePorts.next(),
                 "jangada.shutdown-timeout=0",
                 "jangada.directory=" + folder.resolve("second"))) {
             assertThat(health(second).getStatus()).isEqualTo(Status.DOWN);
@@ -180,20 +173,6 @@ class StarterTest {
                 }
             });
             assertThat(leads).succeedsWithin(Duration.ofMinutes(1));
-        }
-    }
-
-    /** Returns a free port below those that the system gives to outgoing connections. */
-    private static synchronized int freePort() throws IOException {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-            try {
-                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-                return port;
-            } catch (BindException e) {
-                // Another test or program uses this port.
-            }
         }
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.soak;
 
-import io.jangada.FreeAddresses;
 import io.jangada.Jangada;
 import io.jangada.api.NodeEvent;
 import io.jangada.api.Observation;
@@ -13,6 +12,7 @@ import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ final class SoakGroup implements AutoCloseable {
     SoakGroup(Path folder, int capacity) throws IOException {
         this.folder = folder;
         this.capacity = capacity;
-        List<String> addresses = FreeAddresses.take(SIZE);
+        List<String> addresses = FreePorts.addresses(SIZE);
         Membership initial = Membership.ofVoters(Map.of(
                 NodeId.of(1), MemberInfo.at(addresses.get(0)),
                 NodeId.of(2), MemberInfo.at(addresses.get(1)),
@@ -98,7 +98,7 @@ final class SoakGroup implements AutoCloseable {
     /** Replaces a member by a node with a new identity, address and folder. */
     void replace(int slot) throws IOException {
         NodeId previous = member(slot).id();
-        Member next = start(NodeId.of(++lastId), FreeAddresses.take(1).get(0), Membership.NONE);
+        Member next = start(NodeId.of(++lastId), FreePorts.addresses(1).get(0), Membership.NONE);
         CompletableFuture<NodeEvent> removed = new CompletableFuture<>();
         Observation unused = member(slot).node().observe(NodeEvent.Removed.class, removed::complete);
         RaftNode<Integer> node = member(0).node();

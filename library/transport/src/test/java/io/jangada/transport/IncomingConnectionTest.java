@@ -13,6 +13,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.wire.Frames;
 import io.jangada.transport.wire.Greeting;
 import io.jangada.transport.wire.GreetingAnswer;
@@ -45,7 +46,7 @@ class IncomingConnectionTest {
 
     private static TcpTransport start(long greetingMillis) {
         try {
-            return TcpTransport.start(Net.config(N1, Map.of(N2, Net.at(Net.freePort())))
+            return TcpTransport.start(Net.config(N1, Map.of(N2, Net.at(FreePorts.next())))
                     .withLimits(new TransportLimits(4_096, 1 << 20, 1 << 20, 3, 4))
                     .withTiming(TransportTiming.ofMillis(greetingMillis, 500, 500, 30_000)));
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.wire.FrameDecoder;
 import io.jangada.transport.wire.FrameLayout;
 import io.jangada.transport.wire.Frames;
@@ -59,7 +60,7 @@ class PeerFuzzTest {
         long began = System.nanoTime();
         NodeId left = NodeId.of(0x21);
         NodeId right = NodeId.of(0x22);
-        InetSocketAddress nowhere = Net.at(Net.freePort());
+        InetSocketAddress nowhere = Net.at(FreePorts.next());
         Map<NodeId, InetSocketAddress> healthy = Net.freeAddresses(HEALTHY);
         Map<NodeId, InetSocketAddress> peers =
                 Map.of(left, nowhere, right, nowhere, HEALTHY, healthy.getOrDefault(HEALTHY, nowhere));

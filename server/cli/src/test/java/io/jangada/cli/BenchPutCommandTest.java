@@ -2,6 +2,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.server.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class BenchPutCommandTest {
 
     @Test
     void withoutAServerTheMessageNamesIt() throws IOException {
-        String endpoint = "127.0.0.1:" + TestCluster.freePorts(1).get(0);
+        String endpoint = "127.0.0.1:" + FreePorts.next();
         assertThat(terminal.run("bench", "put", "--endpoints=" + endpoint, "--clients=2"))
                 .isEqualTo(ExitCode.UNREACHABLE);
         assertThat(terminal.err.toString()).contains("Cannot reach a server at " + endpoint);

@@ -2,6 +2,7 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.server.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class BenchWatchCommandTest {
 
     @Test
     void withoutAServerTheMessageNamesASolution() throws IOException {
-        String endpoint = "127.0.0.1:" + TestCluster.freePorts(1).get(0);
+        String endpoint = "127.0.0.1:" + FreePorts.next();
         assertThat(terminal.run("bench", "watch", "--endpoints=" + endpoint)).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(terminal.err.toString())
                 .contains("Cannot reach a server at " + endpoint)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.jangada.cli.output.StandardOutput;
+import io.jangada.ports.FreePorts;
 import io.jangada.server.command.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -343,6 +344,6 @@ class CommandLineTest {
     }
 
     private static String freeAddress() throws IOException {
-        return "127.0.0.1:" + TestCluster.freePorts(1).get(0);
+        return "127.0.0.1:" + FreePorts.next();
     }
 }

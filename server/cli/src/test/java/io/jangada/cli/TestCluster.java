@@ -1,21 +1,17 @@
 package io.jangada.cli;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.server.JangadaServer;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Real servers named n1, n2, ... in this JVM, on free ports of the loopback interface. */
 final class TestCluster implements AutoCloseable {
-    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
-    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
-
     private final List<Integer> ports;
     private final List<JangadaServer> servers = new ArrayList<>();
     private final @Nullable Path certificates;
@@ -38,7 +31,7 @@ final class TestCluster implements AutoCloseable {
     /** Starts servers whose connections to each other are encrypted with certificates in a folder. */
     TestCluster(Path folder, int size, @Nullable Path certificates) throws IOException, InterruptedException {
         this.certificates = certificates;
-        ports = freePorts(2 * size);
+        ports = FreePorts.take(2 * size);
         String members = IntStream.range(0, size)
                 .mapToObj(i -> "n" + (i + 1) + "=" + peerUrl(i))
                 .collect(Collectors.joining(","));
@@ -82,15 +75,6 @@ final class TestCluster implements AutoCloseable {
         public void failed(Throwable cause) {}
     }
 
-    /** Returns different ports on which no program listens now. */
-    static List<Integer> freePorts(int count) throws IOException {
-        List<Integer> free = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            free.add(freePort());
-        }
-        return free;
-    }
-
     /** Returns the client address of a server; the first one has the number 0. */
     String endpoint(int server) {
         return "127.0.0.1:" + ports.get(2 * server);
@@ -107,19 +91,5 @@ final class TestCluster implements AutoCloseable {
     @Override
     public void close() {
         servers.forEach(JangadaServer::close);
-    }
-
-    /** Returns a free port below those that the system gives to outgoing connections. */
-    private static synchronized int freePort() throws IOException {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-            try {
-                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-                return port;
-            } catch (BindException e) {
-                // Another test or program uses this port.
-            }
-        }
     }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.rpc.MemberListRequest;
+import io.jangada.ports.FreePorts;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.client.ServerTrust;
 import io.jangada.server.config.Setting;
-import io.jangada.server.net.FreePorts;
 import io.jangada.transport.MemberLookup;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.tls.TlsFiles;

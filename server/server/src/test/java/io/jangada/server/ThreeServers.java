@@ -1,11 +1,11 @@
 package io.jangada.server;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
-import io.jangada.server.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,23 +2,16 @@ package io.jangada.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.config.HttpUrl;
+import io.jangada.ports.FreePorts;
 import io.jangada.server.config.StartException;
-import io.jangada.server.net.PortCheck;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,9 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class DevClusterTest {
     private static final String SERVER_CLASS_PATH = "jangada.server.jar";
-
-    /** A UDP socket claims each port until the JVM ends, so that no other test, in any process, gets it too. */
-    private static final List<DatagramSocket> CLAIMS = new ArrayList<>();
 
     private static final DevScreen SILENT = new DevScreen() {
         @Override
@@ -63,7 +53,7 @@ class DevClusterTest {
                         .filter(entry -> !entry.contains("etcd-proto"))
                         .map(entry -> withoutLibraries(Path.of(entry), folder))
                         .collect(Collectors.joining(File.pathSeparator)));
-        DevCluster cluster = new DevCluster(DevLayout.fromBasePort(folder.resolve("dev"), freePort()), SILENT);
+        DevCluster cluster = new DevCluster(DevLayout.fromBasePort(folder.resolve("dev"), FreePorts.takeRange(30)), SILENT);
         try {
             assertThatThrownBy(() -> cluster.run(false))
                     .isInstanceOf(StartException.class)
@@ -85,24 +75,5 @@ class DevClusterTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** Returns the first of many free ports, below those that the system gives to outgoing connections. */
-    private static int freePort() {
-        return ThreadLocalRandom.current()
-                .ints(10_000, 32_000)
-                .filter(first -> IntStream.range(first, first + 30).allMatch(DevClusterTest::isFree))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean isFree(int port) {
-        try {
-            CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-        } catch (IOException e) {
-            return false;
-        }
-        return PortCheck.problem(new HttpUrl(false, "127.0.0.1", port), "--base-port")
-                .isEmpty();
     }
 }

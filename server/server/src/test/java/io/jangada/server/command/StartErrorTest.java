@@ -2,7 +2,7 @@ package io.jangada.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.net.FreePorts;
+import io.jangada.ports.FreePorts;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -25,6 +25,7 @@ final class HouseClasses {
         return new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains(GENERATED) && !location.contains(COPIES))
+                .withImportOption(location -> !location.contains("/io/jangada/ports/"))
                 .importPackages("io.jangada");
     }
 

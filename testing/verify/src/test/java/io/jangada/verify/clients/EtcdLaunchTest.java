@@ -3,8 +3,8 @@ package io.jangada.verify.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.ServerCommand;
 import io.jangada.verify.process.Waiting;

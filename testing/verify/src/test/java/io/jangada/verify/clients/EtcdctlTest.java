@@ -2,9 +2,9 @@ package io.jangada.verify.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.SourceTree;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.StartScript;
 import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.jangada.verify.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.StartScript;
 import io.jangada.verify.process.Waiting;
 import java.io.IOException;

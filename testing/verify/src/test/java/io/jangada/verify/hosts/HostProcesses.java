@@ -2,8 +2,8 @@ package io.jangada.verify.hosts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.ServerCommand;
 import io.jangada.verify.process.Waiting;
 import java.io.File;

@@ -2,9 +2,9 @@ package io.jangada.verify.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.SourceTree;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.InteractiveProcess;
 import io.jangada.verify.process.Release;
 import io.jangada.verify.process.ServerCommand;
@@ -41,7 +41,7 @@ final class LibraryUpgradeTest {
 
     private final Path folder;
     private final List<String> addresses =
-            FreePorts.take(3).stream().map(port -> "127.0.0.1:" + port).toList();
+            FreePorts.addresses(3);
     private final List<InteractiveProcess> starts = new ArrayList<>();
     private final Map<Integer, InteractiveProcess> running = new HashMap<>();
     private String kind = "";

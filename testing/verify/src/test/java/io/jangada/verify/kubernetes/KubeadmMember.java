@@ -5,8 +5,8 @@ import static io.jangada.verify.kubernetes.KubeadmCertificates.STORE_CLIENT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.HealthProbe;
 import io.jangada.verify.process.ServerCommand;
 import io.jangada.verify.process.StartScript;

@@ -2,9 +2,9 @@ package io.jangada.verify.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.SourceTree;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.InteractiveProcess;
 import io.jangada.verify.process.ServerCommand;
 import java.io.File;
@@ -48,7 +48,7 @@ final class CounterExampleTest {
         String classPath = classes + File.pathSeparator + LibraryPath.asText();
         List<InteractiveProcess> nodes = new ArrayList<>();
         List<String> addresses =
-                FreePorts.take(3).stream().map(port -> "127.0.0.1:" + port).toList();
+                FreePorts.addresses(3);
         for (int id = 1; id <= 3; id++) {
             List<String> command = new ArrayList<>(List.of(
                     ServerCommand.java(),

@@ -2,8 +2,8 @@ package io.jangada.verify.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.ServerCommand;
 import java.io.File;
 import java.io.IOException;

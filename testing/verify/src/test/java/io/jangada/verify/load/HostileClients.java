@@ -70,7 +70,10 @@ final class HostileClients {
                 Round::tinyFields,
                 Round::unreadResponses,
                 Round::canceledWrites,
-                Round::unfinishedHeaders);
+                Round::unfinishedHeaders,
+                Round::smallCalls,
+                Round::oversizedRequests,
+                Round::canceledReads);
         inputs.forEach(input -> results.add(threads.submit(() -> repeat(input))));
     }
 
@@ -234,8 +237,50 @@ final class HostileClients {
             }
         }
 
+        /** Reads, writes and calls without a request, as fast as the server accepts them. */
+        void smallCalls() throws IOException {
+            byte[] write = message(put(0));
+            byte[] read = message(RangeRequest.newBuilder().setKey(put(0).getKey()).build());
+            for (RawConnection connection : List.of(connect(), new RawConnection(socket(), token, false))) {
+                for (int i = 0; i < 200; i++) {
+                    connection.send(connection.begin("KV/Put"), write, true);
+                    connection.send(connection.begin("KV/Range"), read, true);
+                    connection.begin("KV/Put");
+                }
+            }
+        }
+
+        void oversizedRequests() throws IOException {
+            RawConnection connection = connect();
+            byte[] request = message(put(3 << 20));
+            for (int i = 0; i < 10; i++) {
+                int stream = connection.begin("KV/Put");
+                connection.send(stream, request, true);
+                connection.awaitEnd(stream);
+            }
+        }
+
+        /** Reads of all large values. Every tenth one waits for its response. */
+        void canceledReads() throws IOException {
+            RawConnection connection = connect();
+            byte[] request = message(RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("app/"))
+                    .setRangeEnd(ByteString.copyFromUtf8("app0"))
+                    .build());
+            for (int i = 0; i < 50; i++) {
+                int stream = connection.begin("KV/Range");
+                connection.send(stream, request, true);
+                if (i % 10 == 0) {
+                    connection.awaitEnd(stream);
+                } else {
+                    connection.cancel(stream);
+                }
+            }
+        }
+
         void unfinishedHeaders() throws IOException {
             for (int i = 0; i < 100; i++) {
+                http("PRI * HT");
                 http("GET /version HTTP/1.1\r\n"
                         + ("a:" + "b".repeat(i % 2 * 250) + "\r\n").repeat(i % 2 == 0 ? 12_000 : 250));
             }

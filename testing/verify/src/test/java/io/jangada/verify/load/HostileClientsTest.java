@@ -19,8 +19,8 @@ import io.jangada.etcd.rpc.WatchCreateRequest;
 import io.jangada.etcd.rpc.WatchGrpc;
 import io.jangada.etcd.rpc.WatchRequest;
 import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.ports.FreePorts;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.HealthProbe;
 import io.jangada.verify.process.MemberChannels;
 import io.jangada.verify.process.MetricsProbe;
@@ -83,6 +83,7 @@ final class HostileClientsTest {
             }
             Waiting.until("all memory is free", LIMIT, this::isFree, () -> metrics("jangada_client_memory"));
             assertThat(server.log()).contains("limit stalled_client refuses").doesNotContain("MemoryError", " ERROR ");
+            assertThat(server.log()).hasSizeLessThan(100_000 + 20_000 * Math.toIntExact(RUN.toMinutes()));
         }
     }
 

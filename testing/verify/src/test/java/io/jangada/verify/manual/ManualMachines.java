@@ -3,13 +3,13 @@ package io.jangada.verify.manual;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.ports.FreePorts;
 import io.jangada.server.JangadaServer;
 import io.jangada.server.cluster.ServerEvents;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.verify.process.ChildProcess;
-import io.jangada.verify.process.FreePorts;
 import io.jangada.verify.process.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Files;

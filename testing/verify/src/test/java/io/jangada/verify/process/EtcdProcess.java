@@ -1,5 +1,6 @@
 package io.jangada.verify.process;
 
+import io.jangada.ports.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

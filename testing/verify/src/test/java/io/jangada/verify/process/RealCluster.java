@@ -2,6 +2,7 @@ package io.jangada.verify.process;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.rpc.StatusResponse;
+import io.jangada.ports.FreePorts;
 import io.jangada.testkit.net.FaultProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.jangada.verify.process;
+package io.jangada.ports;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,9 +19,18 @@ public final class FreePorts {
 
     private FreePorts() {}
 
+    public static int next() {
+        return takeRange(1);
+    }
+
     /** Returns this many different ports. */
     public static List<Integer> take(int count) {
-        return Stream.generate(() -> takeRange(1)).limit(count).toList();
+        return Stream.generate(FreePorts::next).limit(count).toList();
+    }
+
+    /** Returns this many different addresses as {@code host:port}. */
+    public static List<String> addresses(int count) {
+        return take(count).stream().map(port -> "127.0.0.1:" + port).toList();
     }
 
     /** Returns the first of this many consecutive ports, below those that the system gives to outgoing connections. */
