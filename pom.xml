@@ -91,7 +91,7 @@
     <jangada.test.forks>1</jangada.test.forks>
     <jangada.test.args></jangada.test.args>
     <jangada.test.jit>"@${maven.multiModuleProjectDirectory}/config/short-runs.options"</jangada.test.jit>
-    <!-- Type and null checks. They take longer than the compilation itself, so only the profiles `ci` and `long` check tests too. -->
+    <!-- Type and null checks. They take longer than the compilation itself, so only the profiles `release-tests` and `long` check tests too. -->
     <jangada.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StringSplitter:OFF -Xep:RedundantControlFlow:OFF -Xep:FutureReturnValueIgnored:OFF</jangada.checks>
     <jangada.test.checks>-parameters</jangada.test.checks>
     <!-- What Spotless does: `check` fails the build, `apply` (profile `format`) repairs the sources. -->
@@ -591,10 +591,17 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds the slow tests, and the type and null checks of all tests: mvn -Pci verify -->
+      <!-- Adds the slow tests: mvn -Pci verify -->
       <id>ci</id>
       <properties>
         <jangada.excluded.tags>release | long</jangada.excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests with the tag `release`, and the type and null checks of all tests. See .ci/release. -->
+      <id>release-tests</id>
+      <properties>
+        <jangada.excluded.tags>!release | long</jangada.excluded.tags>
         <jangada.test.checks>${jangada.checks}</jangada.test.checks>
       </properties>
     </profile>

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dconsole.pictures=FOLDER} saves screenshots. {@code -Dconsole.keys=1000000} sets the number of keys.
  */
-@Tag("slow")
+@Tag("release")
 class ConsolePageTest {
     private static final int KEYS = Integer.getInteger("console.keys", 5_000);
     private static final String SCRIPT = "<script>window.ran=1</script>";

@@ -62,7 +62,7 @@ final class FuzzTest {
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("others")
-    @Tag("slow")
+    @Tag("release")
     void noInputBreaksAnotherParser(Parser parser) throws Exception {
         check(parser);
     }

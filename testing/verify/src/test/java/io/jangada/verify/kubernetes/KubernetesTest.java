@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves the data of a real API server from etcd to Jangada, operates the cluster as kubeadm does, and moves back. */
-@Tag("slow")
+@Tag("release")
 @Timeout(900)
 final class KubernetesTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The published POMs and these projects form one reactor, so the test installs nothing. The script
  * {@code .ci/consumers} runs programs against installed jars.
  */
-@Tag("slow")
+@Tag("release")
 final class ConsumersTest {
     private static final String PARENT = SourceTree.read(SourceTree.root().resolve("pom.xml"));
     private static final String VERSION = PublishedPomTest.version();

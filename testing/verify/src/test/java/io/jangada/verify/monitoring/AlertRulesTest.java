@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets promtool evaluate each alert rule, with its real durations, on the series in {@code alert-series.txt}. */
+@Tag("release")
 class AlertRulesTest {
     private static final Path SERIES = SourceTree.root().resolve("testing/verify/src/test/resources/alert-series.txt");
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets Prometheus scrape three servers, and causes faults that must fire the right alerts. */
-@Tag("slow")
+@Tag("release")
 class PrometheusTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> FLAGS = List.of(

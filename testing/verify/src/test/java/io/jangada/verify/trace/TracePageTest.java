@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dtrace.picture=FILE.png} also saves a picture of the first view. {@code -Dtrace.page=FILE.html} and
  * {@code -Dtrace.hash=#...} select another page and view for the picture.
  */
+@Tag("release")
 class TracePageTest {
     private final Path folder;
 
@@ -53,7 +54,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void theAddressSelectsTheMessages() throws Exception {
         List<Dom> seen = visit(
                 "#from=0&to=99",
@@ -102,7 +102,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void stepsToAnEventAndShowsTheServersAtThatMoment() throws Exception {
         List<TraceEvent> events = run.events();
         int crash = 0;
@@ -119,7 +118,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void keysAndWheelChangeTheViewAndTheAddress() throws Exception {
         List<Dom> seen = visit(
                 "#from=0&to=1 key('j'); key('j'); key('ArrowDown'); key('k')",
@@ -140,7 +138,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void noTextCanBreakThePage() throws Exception {
         String evil = "</script><script>throw 1</script><!-- <script> ]]> & \u2028 \u2029 \" \\ ' \uD83D <b>bold</b>";
         TraceRun hostile = new TraceRun(
@@ -170,7 +167,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void aRunWithoutEventsHasAPage() throws Exception {
         Path page = folder.resolve("empty.html");
         TracePage.write(page, new TraceRun("Nothing", "virtual time", 1, 1, "passed", List.of(), 0));
@@ -178,7 +174,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void thePageShowsErrors() throws Exception {
         Path page = folder.resolve("broken.html");
         StringWriter html = new StringWriter();
@@ -189,7 +184,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void drawsLanesInTheColoursOfTheirTerms() throws Exception {
         BufferedImage whole = picture(page(), "#from=0&to=99&theme=light", folder.resolve("whole.png"));
         assertThat(whole.getWidth()).isEqualTo(1440);
@@ -201,7 +195,6 @@ class TracePageTest {
     }
 
     @Test
-    @Tag("slow")
     void theFirstViewIsDrawnInLightAndDark() throws Exception {
         savePictureForTheDocumentation();
         BufferedImage light = picture(page(), "#theme=light", folder.resolve("light.png"));

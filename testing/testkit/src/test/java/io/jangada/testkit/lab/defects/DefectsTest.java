@@ -12,7 +12,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the labs: for each defect, a scenario must fail that passes without the defect. */
-@Tag("slow")
+@Tag("release")
 @Execution(ExecutionMode.CONCURRENT)
 class DefectsTest {
     private static final int SEEDS = 300;

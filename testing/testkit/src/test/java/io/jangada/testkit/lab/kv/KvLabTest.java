@@ -44,7 +44,7 @@ class KvLabTest {
         passesInVirtualTime(named(name));
     }
 
-    @Tag("slow")
+    @Tag("release")
     @ParameterizedTest
     @MethodSource("scenarios")
     void passesInVirtualTime(Scenario scenario) {

@@ -65,7 +65,7 @@ class RaftLabTest {
 
     /** The number of calls depends on how many commands are committed before the next one starts. */
     @Test
-    @Tag("slow")
+    @Tag("release")
     void theLimitsForCallsHoldWithManySeeds() {
         Scenario count = scenarios()
                 .filter(each -> each.name().equals("Count"))
@@ -79,7 +79,7 @@ class RaftLabTest {
     /** The course allows six minutes, of which about 200 s are prescribed waits. Measured in virtual time. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    @Tag("slow")
+    @Tag("release")
     void togetherTheyPassInLessThanSixMinutes(long seed) {
         List<LabRun> runs = scenarios()
                 .map(scenario -> LabRun.of(scenario, LabMode.VIRTUAL, seed, Trace.NONE))
@@ -91,7 +91,7 @@ class RaftLabTest {
     /** So a trace that is recorded after a failure shows the failed run. */
     @ParameterizedTest
     @MethodSource("scenarios")
-    @Tag("slow")
+    @Tag("release")
     void isTheSameWithTheSameSeedWithAndWithoutATrace(Scenario scenario) {
         LabRun once = firstRun(scenario);
         CountingTrace trace = new CountingTrace();

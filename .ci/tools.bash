@@ -1,0 +1,76 @@
+# shellcheck shell=bash
+# The functions that .ci/run and .ci/release share: they install tools, run stages and print the summary.
+
+step() { printf '\n== %s\n' "$*"; }
+
+as_root() {
+    if [ "$(id -u)" -eq 0 ]; then "$@"; elif command -v sudo > /dev/null; then sudo "$@"; else return 1; fi
+}
+
+# Prints the major version and the home of each installed JDK, the oldest first.
+jdks() {
+    local home
+    for home in /usr/lib/jvm/*; do
+        [ ! -x "$home/bin/javac" ] || echo "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release") $home"
+    done | sort -n
+}
+
+jdk_17() { jdks | awk '$1 == 17 && !found { found = 1; print $2 }'; }
+
+# Installs each Debian package whose command is missing. The arguments have the form COMMAND=PACKAGE.
+install_debian() {
+    local pair package missing=()
+    for pair; do
+        package=${pair#*=}
+        case $package in
+            openjdk-*) [ -n "$(jdk_17)" ] ;;
+            python3-*) /usr/bin/python3 -c "import ${pair%=*}" 2> /dev/null ;;
+            *) command -v "${pair%=*}" > /dev/null ;;
+        esac || missing+=("$package")
+    done
+    [ "${#missing[@]}" -gt 0 ] || return 0
+    echo "installing: ${missing[*]}"
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq update || echo "no package lists; trying with what is there"
+    for package in "${missing[@]}"; do
+        as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$package" > /dev/null \
+            || echo "could not install $package: the tests that need it are skipped"
+        # Debian starts the services that it installs, and etcd takes the port that ./jangada dev uses.
+        if [ "$package" = etcd-server ] || [ "$package" = prometheus ]; then
+            as_root service "${package%-server}" stop > /dev/null 2>&1 || true
+        fi
+    done
+}
+
+# Puts a program that Debian lacks on the search path. The arguments are COMMAND, and PACKAGE and VERSION in conda-forge.
+install_conda() {
+    local folder=${XDG_CACHE_HOME:-$HOME/.cache}/jangada/$2-$3
+    PATH=$PATH:$folder/bin
+    command -v "$1" > /dev/null || micromamba create -q -y -p "$folder" -c conda-forge "$2=$3" \
+        || echo "could not install $1, which needs micromamba: the tests that need it are skipped"
+}
+
+install_test_tools() {
+    install_debian javac=openjdk-17-jdk-headless mvn=maven openssl=openssl etcd=etcd-server etcdctl=etcd-client \
+        ip=iproute2 strace=strace etcd3=python3-etcd3 etcd3gw=python3-etcd3gw
+    JAVA_HOME=$(jdk_17)
+    [ -n "$JAVA_HOME" ] || { echo "There is no JDK 17 under /usr/lib/jvm. Install openjdk-17-jdk-headless."; exit 1; }
+    export JAVA_HOME
+    mvn -version
+}
+
+log=$(mktemp)
+summary=()
+trap 'rm -f "$log"; step summary; printf "%s\n" "${summary[@]}"' EXIT
+
+# Runs the command after the title, and adds its time and the totals of its Maven tests to the summary.
+stage() {
+    local title=$1 status=0 start=$SECONDS
+    shift
+    step "$title"
+    "$@" | tee "$log" || status=$?
+    # Only the total of a module ends with the number of skipped tests.
+    summary+=("$title: $(awk -F '[:,]' '/Tests run: .*Skipped: [0-9]+$/ { run += $2; failed += $4 + $6; skipped += $8 }
+        END { if (run) printf "%d tests, %d failed, %d skipped, ", run, failed, skipped }' "$log"
+        )$((SECONDS - start)) s, exit code $status")
+    return "$status"
+}
