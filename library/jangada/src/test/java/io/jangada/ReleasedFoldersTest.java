@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens folders that release 0.2.0 has written with {@link Lines}. They have neither checkpoints nor the file with
- * the first members.
+ * Opens folders that release 0.2.0 has written with {@link Lines}. They have neither checkpoints nor the file with the
+ * first members.
  *
  * <ul>
  *   <li>{@code n1} and {@code n2}: two voters with the lines a and b. Node 1 has a snapshot after a.

@@ -48,7 +48,8 @@ public final class PeerFrames {
             if (FrameLayout.sizeOf(source.getInt(0), Integer.MAX_VALUE) != frame.length) {
                 throw new IOException("a frame of " + frame.length + " bytes has another length in its length field");
             }
-            return ExtensionCodec.encode(new FrameDecoder(from, to).decode(source).message());
+            return ExtensionCodec.encode(
+                    new FrameDecoder(from, to).decode(source).message());
         } catch (MalformedFrameException e) {
             throw new IOException(e.getMessage(), e);
         }

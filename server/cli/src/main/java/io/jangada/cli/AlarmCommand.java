@@ -35,7 +35,8 @@ final class AlarmCommand extends CommandGroup {
     }
 
     /**
-     * {@code jangada alarm list}. Only the server itself knows that its disk is nearly full, so all endpoints are asked.
+     * {@code jangada alarm list}. Only the server itself knows that its disk is nearly full, so all endpoints are
+     * asked.
      */
     @Command(
             name = "list",
@@ -91,7 +92,8 @@ final class AlarmCommand extends CommandGroup {
     /** {@code jangada alarm disarm}. */
     @Command(
             name = "disarm",
-            description = "Disarms all alarms of the cluster and prints them. An alarm whose cause remains returns soon.")
+            description =
+                    "Disarms all alarms of the cluster and prints them. An alarm whose cause remains returns soon.")
     static final class AlarmDisarmCommand extends ClientCommand {
 
         @Override

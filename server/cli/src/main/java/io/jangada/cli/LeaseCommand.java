@@ -50,8 +50,8 @@ final class LeaseCommand extends CommandGroup {
             out().println(
                             isJson()
                                     ? MessageJson.of(response)
-                                    : "lease " + LeaseId.format(response.getID()) + " granted with TTL(" + response.getTTL()
-                                            + "s)");
+                                    : "lease " + LeaseId.format(response.getID()) + " granted with TTL("
+                                            + response.getTTL() + "s)");
             return ExitCode.OK;
         }
     }
@@ -81,8 +81,10 @@ final class LeaseCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            LeaseTimeToLiveRequest request =
-                    LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build();
+            LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
+                    .setID(lease)
+                    .setKeys(keys)
+                    .build();
             LeaseTimeToLiveResponse response = clusterClient().timeToLive(request);
             String name = "lease " + LeaseId.format(lease);
             if (isJson()) {
@@ -90,8 +92,8 @@ final class LeaseCommand extends CommandGroup {
             } else if (response.getGrantedTTL() == 0) {
                 out().println(name + " already expired");
             } else {
-                out().println(name + " granted with TTL(" + response.getGrantedTTL() + "s), remaining(" + response.getTTL()
-                        + "s)");
+                out().println(name + " granted with TTL(" + response.getGrantedTTL() + "s), remaining("
+                        + response.getTTL() + "s)");
                 for (ByteString key : response.getKeysList()) {
                     StandardOutput.printKey(out(), key);
                 }
@@ -143,7 +145,9 @@ final class LeaseCommand extends CommandGroup {
 
         private String describe(LeaseKeepAliveResponse response) {
             return "lease " + LeaseId.format(lease)
-                    + (response.getTTL() > 0 ? " keepalived with TTL(" + response.getTTL() + ")" : " expired or revoked.");
+                    + (response.getTTL() > 0
+                            ? " keepalived with TTL(" + response.getTTL() + ")"
+                            : " expired or revoked.");
         }
     }
 }

@@ -91,7 +91,8 @@ final class MemberCommand extends CommandGroup {
                 out().println(MemberJson.change(response));
             } else {
                 String role = learner ? "it is a learner until you promote it" : "it votes when it has caught up";
-                NewMemberOptions.report(request, response, role, hasCertificate()).forEach(out()::println);
+                NewMemberOptions.report(request, response, role, hasCertificate())
+                        .forEach(out()::println);
             }
             return ExitCode.OK;
         }
@@ -121,7 +122,8 @@ final class MemberCommand extends CommandGroup {
                 out().println(MemberJson.change(response));
             } else {
                 String role = "it replaces " + AdminClient.nameOf(replaced) + " when it has caught up";
-                NewMemberOptions.report(request, response, role, hasCertificate()).forEach(out()::println);
+                NewMemberOptions.report(request, response, role, hasCertificate())
+                        .forEach(out()::println);
             }
             return ExitCode.OK;
         }

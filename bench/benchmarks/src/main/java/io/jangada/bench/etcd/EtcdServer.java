@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param warmUpSeconds the time after the start when everything is measured again
  */
-public record EtcdServer(ServerProgram server, int warmUpSeconds, List<EtcdRequest> requests) implements SystemUnderTest {
+public record EtcdServer(ServerProgram server, int warmUpSeconds, List<EtcdRequest> requests)
+        implements SystemUnderTest {
     private static final int BYTES = 256;
     private static final int MOST_CLIENTS = 1_024;
 

@@ -97,8 +97,7 @@ public final class Cluster implements AutoCloseable {
     void warmUp(int seconds) throws IOException {
         List<Integer> clients = List.of(1_024, 1, 256, 64, 1, 8, 1, 64, 1, 1_024, 8, 1);
         for (int second = 0; second < seconds; second++) {
-            run(Load.closed(
-                    clients.get(second % clients.size()), second == 2 ? LibraryRun.LARGE : Load.SMALL, 1));
+            run(Load.closed(clients.get(second % clients.size()), second == 2 ? LibraryRun.LARGE : Load.SMALL, 1));
         }
     }
 

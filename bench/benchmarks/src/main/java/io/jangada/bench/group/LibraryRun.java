@@ -52,7 +52,8 @@ record LibraryRun(Library library, int heapMebibytes, int warmUpSeconds, boolean
                 steps.put(new Step(Section.COLD, first.clients(), Load.SMALL), cold);
                 Processes processes = cluster.processes();
                 peakMebibytes = processes.peakMebibytes();
-                syncs = processes.syncsPerCommand(folder.resolve("syncs"), () -> cluster.run(Load.closed(1, Load.SMALL, 1)));
+                syncs = processes.syncsPerCommand(
+                        folder.resolve("syncs"), () -> cluster.run(Load.closed(1, Load.SMALL, 1)));
                 commandBytes = cluster.commandBytes();
                 cluster.requireEqualNodes();
                 writtenBytes = processes.writtenBytes();
@@ -83,8 +84,8 @@ record LibraryRun(Library library, int heapMebibytes, int warmUpSeconds, boolean
             return steps;
         }
         for (int percent : List.of(25, 50, 75, 90)) {
-            Load load =
-                    new Load(Load.OPEN_LOOP_CLIENTS, Load.SMALL, (seconds + 1) / 2, Math.max(1, (long) (peak * percent / 100)));
+            Load load = new Load(
+                    Load.OPEN_LOOP_CLIENTS, Load.SMALL, (seconds + 1) / 2, Math.max(1, (long) (peak * percent / 100)));
             steps.put(new Step(Section.OPEN_LOOP, percent), cluster.measure(load));
         }
         return steps;

@@ -12,8 +12,8 @@ import io.jangada.core.model.Membership;
  * now, because there is no connection or a queue is full, and can report them to {@link MessageReceiver#notSent}. The
  * protocol repeats those that matter. All methods are thread-safe.
  *
- * <p>A custom transport sees only the twenty messages of {@link io.jangada.core.message.MessageHandler}. The node converts
- * each {@link io.jangada.core.message.ExtensionMessage} to one of them, and back.
+ * <p>A custom transport sees only the twenty messages of {@link io.jangada.core.message.MessageHandler}. The node
+ * converts each {@link io.jangada.core.message.ExtensionMessage} to one of them, and back.
  */
 public interface Transport extends AutoCloseable {
 

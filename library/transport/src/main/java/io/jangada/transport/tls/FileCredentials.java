@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param client the credentials for outgoing connections; null if these use {@code files}
  */
-public record FileCredentials(WatchedCredentials files, @Nullable WatchedCredentials client) implements PeerCredentials {
+public record FileCredentials(
+        WatchedCredentials files, @Nullable WatchedCredentials client) implements PeerCredentials {
 
     /**
      * Reads the files.

@@ -30,7 +30,8 @@ class AnnouncementTest {
 
     @Test
     void theWordsOfLaterVersionsAreIgnored() {
-        assertThat(Announcement.ofText("groups witnesses restores batches replicas extensible later 1=7f 1a=ffffffffffffffff"))
+        assertThat(Announcement.ofText(
+                        "groups witnesses restores batches replicas extensible later 1=7f 1a=ffffffffffffffff"))
                 .isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
 }

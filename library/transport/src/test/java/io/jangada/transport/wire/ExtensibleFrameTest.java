@@ -106,7 +106,8 @@ class ExtensibleFrameTest {
     void aKnownMessageMustBeValid() {
         assertThatThrownBy(() -> decode(batch(22, part(24, 0, new byte[8]))))
                 .hasMessageContaining("REMOVAL_REPORT with a body of 8 bytes");
-        assertThatThrownBy(() -> decode(batch(22, part(26, 0, hex("03"))))).hasMessageContaining("finding with value 3");
+        assertThatThrownBy(() -> decode(batch(22, part(26, 0, hex("03")))))
+                .hasMessageContaining("finding with value 3");
         assertThatThrownBy(() -> decode(batch(22, part(29, 0, hex(VERSIONS + "01 7fffffff")))))
                 .hasMessageContaining("heartbeat with 2147483647 rows in 0 bytes");
     }

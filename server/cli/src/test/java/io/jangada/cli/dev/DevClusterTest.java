@@ -53,7 +53,8 @@ class DevClusterTest {
                         .filter(entry -> !entry.contains("etcd-proto"))
                         .map(entry -> withoutLibraries(Path.of(entry), folder))
                         .collect(Collectors.joining(File.pathSeparator)));
-        DevCluster cluster = new DevCluster(DevLayout.fromBasePort(folder.resolve("dev"), FreePorts.takeRange(30)), SILENT);
+        DevCluster cluster =
+                new DevCluster(DevLayout.fromBasePort(folder.resolve("dev"), FreePorts.takeRange(30)), SILENT);
         try {
             assertThatThrownBy(() -> cluster.run(false))
                     .isInstanceOf(StartException.class)

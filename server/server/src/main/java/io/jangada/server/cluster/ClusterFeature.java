@@ -4,8 +4,8 @@ package io.jangada.server.cluster;
  * A command or file format that not every version of the server can read. {@link ClusterFeatures} reports whether all
  * members can, and describes how to add a feature.
  *
- * <p>Release 0.1.0 has none of these features, and release 0.2.0 has level 3. The levels are stored in memberships,
- * so they never change.
+ * <p>Release 0.1.0 has none of these features, and release 0.2.0 has level 3. The levels are stored in memberships, so
+ * they never change.
  */
 public enum ClusterFeature {
     /** The commands that grant, renew and revoke leases. */

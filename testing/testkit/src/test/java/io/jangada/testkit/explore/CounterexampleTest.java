@@ -30,7 +30,8 @@ class CounterexampleTest {
 
     /** Returns the scenario, which must be a valid file for the core with the bug. */
     private static String find(String bug, String world, String property) {
-        DefectiveCopy copy = DefectiveCopy.withEdits("explore-" + world, KnownBug.named(bug).edits());
+        DefectiveCopy copy =
+                DefectiveCopy.withEdits("explore-" + world, KnownBug.named(bug).edits());
         String[] result = copy.call(Worlds.class, "search", world + " small").split("\n", 2);
 
         assertThat(result[0]).startsWith(property + "\t" + world + "\t");

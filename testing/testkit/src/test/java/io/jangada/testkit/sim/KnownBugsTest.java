@@ -74,8 +74,7 @@ class KnownBugsTest {
 
     @AfterAll
     static void printTable() throws IOException {
-        String table = "| bug | effect | explorer | simulator |\n|---|---|---|---|\n"
-                + String.join("", ROWS.values());
+        String table = "| bug | effect | explorer | simulator |\n|---|---|---|---|\n" + String.join("", ROWS.values());
         System.out.print(table);
         Files.writeString(Path.of("target", "planted-bugs.txt"), table);
     }

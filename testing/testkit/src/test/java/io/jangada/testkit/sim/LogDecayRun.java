@@ -97,8 +97,7 @@ final class LogDecayRun {
     private LogDecayRun(long seed, boolean keepTrace) {
         this.chance = new SimRandom(seed).fork("log");
         this.leaders = new ModelLeaders(chance.fork("leaders"));
-        this.disk =
-                new NodeDisk(SELF, chance.fork("disk"), Plans.with(FaultPlan.decaying(seed), Operations.NONE));
+        this.disk = new NodeDisk(SELF, chance.fork("disk"), Plans.with(FaultPlan.decaying(seed), Operations.NONE));
         SnapshotLimits limits = SnapshotLimits.DEFAULT.withTrailingEntries(chance.pick(List.of(0L, 0L, 3L, 10L)));
         this.config =
                 new RaftConfig(SELF, ModelLeaders.MEMBERS, Timing.DEFAULT, Limits.DEFAULT, limits, Options.DEFAULT);

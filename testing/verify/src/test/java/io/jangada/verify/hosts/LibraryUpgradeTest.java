@@ -40,8 +40,7 @@ final class LibraryUpgradeTest {
             ServerCommand.classPath().stream().map(Path::toString).collect(Collectors.joining(":"));
 
     private final Path folder;
-    private final List<String> addresses =
-            FreePorts.addresses(3);
+    private final List<String> addresses = FreePorts.addresses(3);
     private final List<InteractiveProcess> starts = new ArrayList<>();
     private final Map<Integer, InteractiveProcess> running = new HashMap<>();
     private String kind = "";
@@ -160,9 +159,8 @@ final class LibraryUpgradeTest {
                 .toList();
         assertThat(states).hasSize(1);
         for (String group : states.get(0).replaceAll("state \\[\\[|]]", "").split("], \\[")) {
-            long[] last = Arrays.stream(group.split(", "))
-                    .mapToLong(Long::parseLong)
-                    .toArray();
+            long[] last =
+                    Arrays.stream(group.split(", ")).mapToLong(Long::parseLong).toArray();
             for (int start = 0; start < last.length; start++) {
                 // The outcome of the last command of a start is unknown.
                 assertThat(last[start]).as("start %d", start).isBetween(acknowledged[start], acknowledged[start] + 1);

@@ -47,8 +47,7 @@ final class CounterExampleTest {
         Path classes = CounterProgram.compile(folder);
         String classPath = classes + File.pathSeparator + LibraryPath.asText();
         List<InteractiveProcess> nodes = new ArrayList<>();
-        List<String> addresses =
-                FreePorts.addresses(3);
+        List<String> addresses = FreePorts.addresses(3);
         for (int id = 1; id <= 3; id++) {
             List<String> command = new ArrayList<>(List.of(
                     ServerCommand.java(),

@@ -23,7 +23,8 @@ final class PublishedPomTest {
     /** A row with a dependency and a license. */
     private static final Pattern LICENSED = Pattern.compile("(?m)^\\| `([\\w.-]+:[\\w.-]+)` \\| [A-Z][^|]+ \\|");
     /** The version in a snippet for Maven or Gradle. */
-    private static final Pattern SNIPPET_VERSION = Pattern.compile("jangada[a-z-]*(?::|</artifactId>\\s*<version>)([0-9][^<\"]*)");
+    private static final Pattern SNIPPET_VERSION =
+            Pattern.compile("jangada[a-z-]*(?::|</artifactId>\\s*<version>)([0-9][^<\"]*)");
     /** The versions in the chart. */
     private static final Pattern CHART_VERSION = Pattern.compile("(?m)^(?:version|appVersion): (.+)$");
 

@@ -38,7 +38,8 @@ final class ReleasedApiTest {
                 .collect(Collectors.toSet());
         assertThat(CURRENT)
                 .filteredOn(line -> !released.contains(line) && !line.contains(" is a io.jangada.api.internal."))
-                .allMatch(line -> words.contains(line.replaceFirst("[ (:].*", "").replaceFirst(".*[.$]", "")));
+                .allMatch(
+                        line -> words.contains(line.replaceFirst("[ (:].*", "").replaceFirst(".*[.$]", "")));
     }
 
     @Test

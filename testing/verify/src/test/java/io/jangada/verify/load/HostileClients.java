@@ -240,7 +240,8 @@ final class HostileClients {
         /** Reads, writes and calls without a request, as fast as the server accepts them. */
         void smallCalls() throws IOException {
             byte[] write = message(put(0));
-            byte[] read = message(RangeRequest.newBuilder().setKey(put(0).getKey()).build());
+            byte[] read =
+                    message(RangeRequest.newBuilder().setKey(put(0).getKey()).build());
             for (RawConnection connection : List.of(connect(), new RawConnection(socket(), token, false))) {
                 for (int i = 0; i < 200; i++) {
                     connection.send(connection.begin("KV/Put"), write, true);

@@ -59,7 +59,9 @@ public enum Release {
     private String commit() {
         Matcher row = Pattern.compile("(?m)^\\| " + Pattern.quote(number) + " \\| `(\\p{XDigit}+)`")
                 .matcher(SourceTree.read(SourceTree.root().resolve("docs/upgrading.md")));
-        assertThat(row.find()).as("docs/upgrading.md has the commit of %s", number).isTrue();
+        assertThat(row.find())
+                .as("docs/upgrading.md has the commit of %s", number)
+                .isTrue();
         return row.group(1);
     }
 
@@ -71,7 +73,14 @@ public enum Release {
             lock.lock();
             if (!Files.exists(folder.resolve("built"))) {
                 List<String> command = List.of(
-                        "bash", "-eo", "pipefail", "-c", BUILD, "build", SourceTree.root().toString(), commit());
+                        "bash",
+                        "-eo",
+                        "pipefail",
+                        "-c",
+                        BUILD,
+                        "build",
+                        SourceTree.root().toString(),
+                        commit());
                 ChildProcess.Finished build = ChildProcess.run(command, folder, "", Duration.ofMinutes(30));
                 assertThat(build.exitCode())
                         .as("the build of %s, which needs the whole git history:%n%s", number, build.output())

@@ -79,7 +79,8 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     }
 
     /** Starts a call that has just been received. Call this on its event loop. */
-    public static <T extends MessageLite> UnaryCall<T> begin(String method, StreamObserver<T> observer, ServerLimits limits) {
+    public static <T extends MessageLite> UnaryCall<T> begin(
+            String method, StreamObserver<T> observer, ServerLimits limits) {
         UnaryCall<T> call = new UnaryCall<>(method, observer, IncomingCall.current(), limits);
         if (observer instanceof ServerCallStreamObserver<T> connected) {
             // With a cancel handler, a response to a canceled call is dropped without an exception.

@@ -45,7 +45,8 @@ final class ReplicaMoves {
         List<SimHost> free = hosts.stream().filter(host -> isFree(group, host)).toList();
         GroupOnHost replica = chance.pick(group.nodes());
         Membership membership = group.world().checks().currentMembership();
-        int spareVoters = membership.voters().size() - (world.plan().decay().kinds().isEmpty() ? 1 : 3);
+        int spareVoters =
+                membership.voters().size() - (world.plan().decay().kinds().isEmpty() ? 1 : 3);
         if (!free.isEmpty() && chance.chance(0.7)) {
             add(group, chance.pick(free), chance.chance(0.5) ? 0 : chance.between(0, 4 * timeoutNanos));
         } else if (mayDelete(group, replica) && chance.chance(0.6)) {

@@ -28,12 +28,12 @@ public interface RecordedHost {
     /** Returns a proxy that calls the methods of this host. With null, only its static methods can be called. */
     static RecordedHost of(@Nullable RaftHost host, Coverage coverage) {
         return (RecordedHost) Proxy.newProxyInstance(
-                RecordedHost.class.getClassLoader(),
-                new Class<?>[] {RecordedHost.class},
-                (self, method, arguments) -> {
+                RecordedHost.class.getClassLoader(), new Class<?>[] {RecordedHost.class}, (self, method, arguments) -> {
                     Class<?>[] parameters = method.getParameterTypes();
                     try {
-                        Object result = RaftHost.class.getMethod(method.getName(), parameters).invoke(host, arguments);
+                        Object result = RaftHost.class
+                                .getMethod(method.getName(), parameters)
+                                .invoke(host, arguments);
                         coverage.called(RaftHost.class, method.getName(), parameters);
                         return result;
                     } catch (InvocationTargetException e) {

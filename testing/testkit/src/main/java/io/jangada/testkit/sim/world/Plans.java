@@ -16,7 +16,9 @@ public final class Plans {
 
     /** Returns the minimum duration of a leader's lease on any clock. */
     public static long leaseNanos(FaultPlan plan) {
-        long byItsClock = plan.timing().electionTimeoutMinNanos() / 100 * (100 - plan.operations().clockDriftPercent());
+        long byItsClock = plan.timing().electionTimeoutMinNanos()
+                / 100
+                * (100 - plan.operations().clockDriftPercent());
         return byItsClock - byItsClock / 1_000_000 * plan.clockDriftPpm();
     }
 

@@ -101,8 +101,8 @@ public final class Roster {
     /** If snapshots are ruined, most nodes keep their whole log. As leaders, they send it instead. */
     private SnapshotLimits snapshotLimits(NodeId node) {
         SnapshotLimits limits = plan.operations().snapshots();
-        boolean keepsLog =
-                plan.decay().kinds().contains(Harm.RUINED_SNAPSHOT) && chance.fork("log of " + node).chance(0.65);
+        boolean keepsLog = plan.decay().kinds().contains(Harm.RUINED_SNAPSHOT)
+                && chance.fork("log of " + node).chance(0.65);
         return keepsLog ? limits.withTrailingEntries(Integer.MAX_VALUE) : limits;
     }
 

@@ -33,7 +33,8 @@ public final class TraceLog {
         this(scheduler, columns, keepText, null, "");
     }
 
-    private TraceLog(Scheduler scheduler, List<NodeId> columns, boolean keepText, @Nullable TraceLog root, String prefix) {
+    private TraceLog(
+            Scheduler scheduler, List<NodeId> columns, boolean keepText, @Nullable TraceLog root, String prefix) {
         this.root = root == null ? this : root;
         this.prefix = prefix;
         this.scheduler = scheduler;
