@@ -2,6 +2,7 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
+import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
 import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
@@ -20,7 +21,8 @@ import java.io.UncheckedIOException;
  *
  * @param nests whether the transport is a custom one. All hosts can receive nested messages
  */
-record HostTransport(Transport transport, boolean nests) implements Transport, ReadsExtensions {
+@ReadsExtensions
+record HostTransport(Transport transport, boolean nests) implements Transport {
     /** No leader has this term, so no real request has it, and an older version does not append the command. */
     private static final long NO_TERM = 0;
 
@@ -32,7 +34,7 @@ record HostTransport(Transport transport, boolean nests) implements Transport, R
             byte[] frame = PeerFrames.encode(group, message);
             transport.send(group, new ForwardRequest(message.from(), message.to(), NO_TERM, NESTED_ID, frame));
         } else {
-            transport.send(group, ReadsExtensions.formFor(transport, message));
+            transport.send(group, Extensions.formFor(transport, message));
         }
     }
 

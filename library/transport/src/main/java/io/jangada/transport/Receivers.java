@@ -3,7 +3,7 @@ package io.jangada.transport;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
-import io.jangada.api.internal.ReadsExtensions;
+import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
@@ -52,7 +52,7 @@ final class Receivers {
             return;
         }
         try {
-            receiver.receive(ReadsExtensions.formFor(receiver, frame.message()));
+            receiver.receive(Extensions.formFor(receiver, frame.message()));
         } catch (RuntimeException e) {
             failed(receiver, "message " + frame.message(), e);
         }
@@ -102,7 +102,7 @@ final class Receivers {
             return;
         }
         try {
-            receiver.notSent(ReadsExtensions.formFor(receiver, message));
+            receiver.notSent(Extensions.formFor(receiver, message));
         } catch (RuntimeException e) {
             failed(receiver, "dropped message " + message, e);
         }

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #members} changes the peers. Nodes that are not members are also answered while they are active. The bytes
  * are described in {@code docs/internals/formats/wire.md}. Thread-safe.
  */
-public final class TcpTransport implements Transport, ReadsExtensions {
+@ReadsExtensions
+public final class TcpTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
 
     private final TransportContext context;

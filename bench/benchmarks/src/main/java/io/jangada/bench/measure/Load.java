@@ -90,7 +90,7 @@ public record Load(int clients, int bytes, int seconds, long perSecond) {
         }
 
         /** Reads what {@link #toString} has written. */
-        static Result of(String text) {
+        public static Result of(String text) {
             String[] parts = text.split(" ", -1);
             return new Result(
                     Double.parseDouble(parts[0]),

@@ -73,7 +73,7 @@ public record Processes(List<ProcessHandle> handles) {
 
     /** Executes a load and returns its result. */
     @FunctionalInterface
-    interface Execution {
+    public interface Execution {
         Load.Result run() throws IOException, InterruptedException;
     }
 }

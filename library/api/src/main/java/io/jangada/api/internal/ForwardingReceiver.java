@@ -7,7 +7,8 @@ import io.jangada.core.model.PeerFeature;
 import java.util.Set;
 
 /** A receiver that handles the messages itself, and passes all other calls to another receiver. */
-public abstract class ForwardingReceiver implements MessageReceiver, ReadsExtensions {
+@ReadsExtensions
+public abstract class ForwardingReceiver implements MessageReceiver {
     private final MessageReceiver receiver;
 
     protected ForwardingReceiver(MessageReceiver receiver) {
@@ -51,6 +52,6 @@ public abstract class ForwardingReceiver implements MessageReceiver, ReadsExtens
 
     @Override
     public void notSent(Message message) {
-        receiver.notSent(ReadsExtensions.formFor(receiver, message));
+        receiver.notSent(Extensions.formFor(receiver, message));
     }
 }

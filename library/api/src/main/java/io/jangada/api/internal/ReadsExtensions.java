@@ -1,16 +1,16 @@
 package io.jangada.api.internal;
 
-import io.jangada.core.message.ExtensionCodec;
-import io.jangada.core.message.Message;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 
 /**
  * Marks a transport or receiver of the library, which accepts each {@link io.jangada.core.message.ExtensionMessage} as
- * it is. The transports and receivers of users get only base messages, as their contract says.
+ * it is. It is no interface, because an exported class would show that to users.
  */
-public interface ReadsExtensions {
-
-    /** Returns the message in the form that this transport or receiver accepts. */
-    static Message formFor(Object target, Message message) {
-        return target instanceof ReadsExtensions ? message : ExtensionCodec.encode(message);
-    }
-}
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface ReadsExtensions {}

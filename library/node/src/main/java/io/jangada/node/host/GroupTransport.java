@@ -1,6 +1,7 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
 import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.MessageReceiver;
@@ -23,7 +24,8 @@ import java.util.function.LongSupplier;
  * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
  * same id.
  */
-public final class GroupTransport implements Transport, ReadsExtensions {
+@ReadsExtensions
+public final class GroupTransport implements Transport {
     private final GroupId id;
     private final Transport transport;
     private final HostedGroups groups;
@@ -73,7 +75,7 @@ public final class GroupTransport implements Transport, ReadsExtensions {
                 // A node that is about to found the group must get an answer, especially if it is not a member.
                 if (content instanceof FoundingQuery || contacts.accepts(message.from())) {
                     leadership.observe(content);
-                    receiver.receive(ReadsExtensions.formFor(receiver, message));
+                    receiver.receive(Extensions.formFor(receiver, message));
                 }
             }
         });
@@ -81,7 +83,7 @@ public final class GroupTransport implements Transport, ReadsExtensions {
 
     @Override
     public void send(GroupId group, Message message) {
-        transport.send(id, ReadsExtensions.formFor(transport, message));
+        transport.send(id, Extensions.formFor(transport, message));
     }
 
     @Override

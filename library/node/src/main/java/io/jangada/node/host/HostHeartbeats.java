@@ -1,6 +1,7 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ReadsExtensions;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.MessageReceiver;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Exchanges one heartbeat in each interval with each other host. It names the term and the leader of all groups, and
  * replaces the heartbeats of the idle ones.
  */
-public final class HostHeartbeats implements Worker, MessageReceiver, ReadsExtensions {
+@ReadsExtensions
+public final class HostHeartbeats implements Worker, MessageReceiver {
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
@@ -180,7 +182,7 @@ public final class HostHeartbeats implements Worker, MessageReceiver, ReadsExten
                 peer.expire(timing.electionTimeoutMinNanos(), nowNanos);
                 // Other hosts get heartbeats only on demand, so that two former peers do not keep each other connected.
                 if (alive && (members.contains(id) || peer.awaitsAnswer() || leadsWaitingNode(id, peer))) {
-                    transport.send(GROUP, ReadsExtensions.formFor(transport, peer.next(self, id, version, table)));
+                    transport.send(GROUP, Extensions.formFor(transport, peer.next(self, id, version, table)));
                 } else if (!members.contains(id) && peer.isSilent()) {
                     peers.remove(id);
                 }

@@ -3,7 +3,7 @@ package io.jangada.node.loop;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.GroupId;
-import io.jangada.api.internal.ReadsExtensions;
+import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.Message;
@@ -75,7 +75,7 @@ public final class EffectExecutor<R> {
     }
 
     private void transmit(Message message) {
-        transport.send(group, ReadsExtensions.formFor(transport, message));
+        transport.send(group, Extensions.formFor(transport, message));
     }
 
     /**

@@ -12,7 +12,8 @@ import io.jangada.node.request.Inbox;
 import java.util.Set;
 
 /** Passes the calls of the transport to the inbox of a node, and decodes the base forms of extension messages. */
-public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageReceiver, ReadsExtensions {
+@ReadsExtensions
+public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageReceiver {
     @Override
     public void receive(Message message) {
         exit.heard(message.from());

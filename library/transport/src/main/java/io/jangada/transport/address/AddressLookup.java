@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class AddressLookup {
 
     /** Receives the result of a look-up, on any thread. */
-    interface Answer {
+    public interface Answer {
         /**
          * Called once.
          *

@@ -115,7 +115,7 @@ final class LogDecayRun {
         } catch (IOException | RuntimeException e) {
             violation = new SafetyViolation("NoFailure", "the follower fails: " + e);
         }
-        return new Outcome(violation, run.new SimStats(stats), run.trace == null ? List.of() : run.trace);
+        return new Outcome(violation, new SimStats(run.stats), run.trace == null ? List.of() : run.trace);
     }
 
     private void run() throws IOException {

@@ -1,0 +1,15 @@
+package io.jangada.api.internal;
+
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.Message;
+
+/** Gives the transports and receivers of users only base messages, as their contract says. */
+public final class Extensions {
+
+    private Extensions() {}
+
+    /** Returns the message in the form that this transport or receiver accepts. */
+    public static Message formFor(Object target, Message message) {
+        return target.getClass().isAnnotationPresent(ReadsExtensions.class) ? message : ExtensionCodec.encode(message);
+    }
+}
