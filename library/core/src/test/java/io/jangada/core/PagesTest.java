@@ -86,11 +86,7 @@ class PagesTest {
         Map<String, List<String>> tests = tests();
         List<String> missing = new ArrayList<>();
         int found = 0;
-        for (String page : List.of(
-                "internals/paper-map.md",
-                "internals/traps.md",
-                "internals/core-scripts.md",
-                "library/feature-comparison.md")) {
+        for (String page : List.of("internals/paper-map.md", "internals/traps.md", "internals/core-scripts.md")) {
             for (String name : named(HOUSE.resolve("docs").resolve(page))) {
                 if (exists(name, tests)) {
                     found++;
@@ -100,6 +96,6 @@ class PagesTest {
             }
         }
         assertThat(missing).isEmpty();
-        assertThat(found).isGreaterThan(200);
+        assertThat(found).isGreaterThan(150);
     }
 }

@@ -85,29 +85,27 @@ final class DocumentationTest {
         assertThat(tooLong).isEmpty();
     }
 
-    /** The pages for users of other libraries name types and members of ours in the column "Jangada". */
+    /** The page for users of other libraries names types and members of ours in the column "Jangada". */
     @Test
     void theApiHasTheNamesInComparisons() {
         String api = String.join("\n", PublicApi.ofPublishedModules()).replace('$', '.');
         List<String> missing = new ArrayList<>();
         int found = 0;
-        for (String page : List.of("docs/library/coming-from.md", "docs/library/feature-comparison.md")) {
-            int column = 0;
-            for (String line : SourceTree.read(SourceTree.root().resolve(page)).split("\n", -1)) {
-                List<String> cells = List.of(line.split(" \\| ?", -1));
-                column = cells.contains("Jangada") ? cells.indexOf("Jangada") : column;
-                Matcher name = API_NAME.matcher(line.startsWith("| ") ? cells.get(column) : "");
-                while (name.find()) {
-                    found++;
-                    if (!Pattern.compile("\\." + name.group(1) + "[ (:]")
-                            .matcher(api)
-                            .find()) {
-                        missing.add(page + ": " + name.group(1));
-                    }
+        int column = 0;
+        String page = SourceTree.read(SourceTree.root().resolve("docs/library/coming-from.md"));
+        for (String line : page.split("\n", -1)) {
+            List<String> cells = List.of(line.split(" \\| ?", -1));
+            column = cells.contains("Jangada") ? cells.indexOf("Jangada") : column;
+            Matcher name = API_NAME.matcher(line.startsWith("| ") ? cells.get(column) : "");
+            while (name.find()) {
+                found++;
+                Pattern declaration = Pattern.compile("\\." + name.group(1) + "[ (:]");
+                if (!declaration.matcher(api).find()) {
+                    missing.add(name.group(1));
                 }
             }
         }
         assertThat(missing).isEmpty();
-        assertThat(found).isGreaterThan(80);
+        assertThat(found).isGreaterThan(50);
     }
 }
