@@ -1,5 +1,5 @@
 # The settings of this server. 'jangada server --help' lists all of them.
-# The first start founds the cluster, so set 'name' and 'initial-cluster' before it.
+# The first start bootstraps the cluster, so set 'name' and 'initial-cluster' before it.
 name: default
 data-dir: /var/lib/jangada
 listen-client-urls: http://127.0.0.1:2379

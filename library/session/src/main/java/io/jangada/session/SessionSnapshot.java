@@ -38,7 +38,7 @@ import java.util.List;
  * All numbers are big endian. The encoding has no checksum, because the snapshot store has one.
  *
  * <p>If the snapshot of a {@link DurableStateMachine} has files, the table is a further file, {@link #TABLE_FILE}. The
- * snapshots of other state machines are always streams, because released versions read only those.
+ * snapshots of other state machines are always streams, because releases before 0.3.0 read only those.
  */
 final class SessionSnapshot implements StateSnapshot {
     static final int MAGIC = 0x4A534553;

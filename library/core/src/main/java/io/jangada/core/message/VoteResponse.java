@@ -5,7 +5,7 @@ import io.jangada.core.model.NodeId;
 /**
  * The response to a {@link VoteRequest}. A granted vote is durable before the response is sent.
  *
- * @param doubtful only set by released versions, for a granted vote of a node whose last write was unfinished. Such a
+ * @param doubtful only set before release 0.3.0, for a granted vote of a node whose last write was unfinished. Such a
  *     vote counts like any other
  */
 public record VoteResponse(NodeId from, NodeId to, long term, boolean granted, boolean doubtful) implements Message {

@@ -22,9 +22,9 @@ import java.util.StringJoiner;
  * <p>Release 0.1.0 cannot read a URL that starts with {@code https}. So if there is one, {@code peers} contains all
  * peer URLs with {@code http}, and {@code secure-peers} the actual ones.
  *
- * <p>Released versions read neither Unix sockets nor names of more than 64 characters. So sockets for clients are in
- * {@code socket-clients}. If a peer URL is a socket, {@code socket-peers} contains all peer URLs, and {@code peers} the
- * others, or one with port 0. A long name is in {@code full-name}, with an abbreviation in {@code name}.
+ * <p>Releases before 0.3.0 read neither Unix sockets nor names of more than 64 characters. So sockets for clients are
+ * in {@code socket-clients}. If a peer URL is a socket, {@code socket-peers} contains all peer URLs, and {@code peers}
+ * the others, or one with port 0. A long name is in {@code full-name}, with an abbreviation in {@code name}.
  *
  * @param name the name; empty for a member that was added but not started yet
  * @param peerUrls the addresses for other members; there is at least one, and they are tried in turn

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Searches two worlds at a time within their large bounds, and prints the table of the page. It needs the heap. */
+/** Searches two worlds at a time within their large bounds, and prints a table of the worlds. It needs the heap. */
 @Tag("long")
 @Isolated
 class LargeWorldsTest {

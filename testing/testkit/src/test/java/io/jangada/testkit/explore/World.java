@@ -112,7 +112,7 @@ final class World {
         return repairable;
     }
 
-    /** Describes the bounds for the table of the page. A crash stands for its restart too. */
+    /** Describes the bounds for a table of the worlds. A crash stands for its restart too. */
     String bounds() {
         List<String> parts = new ArrayList<>(List.of("term " + maxTerm, "round " + maxRounds));
         for (Allowance allowance : allowances) {
