@@ -216,7 +216,7 @@ class FrameRoundTripTest {
         "74, 10, membership of index 10",
         "82, -1, negative offset",
         "82, 9223372036854775807, chunk of 4 bytes at offset 9223372036854775807",
-        "90, 0, chunk that claims a length of",
+        "90, 0, a membership is cut short",
         "90, 9223372036854775807, membership that claims a length of 2147483647",
         "94, 0, 'snapshot request: membership has format 0'"
     })
@@ -244,7 +244,7 @@ class FrameRoundTripTest {
         refused(change, 48, 0x80, "negative index");
         Message wanted =
                 new ChangeRequest(FROM, TO, 3, 9, MembershipChange.of(new MembershipStep.Remove(NodeId.of(5))));
-        refused(wanted, 49, 1, "membership change that claims a length of");
+        refused(wanted, 49, 1, "a membership change is cut short");
         refused(wanted, 50, 2, "change request: membership change has format 2");
         refused(wanted, 62, 77, "change request: unknown step 77");
         refused(new VoteRequest(FROM, TO, 3, 9, 1, true), 54, 2, "flag with value 2");

@@ -61,11 +61,12 @@ class MemberJsonTest {
             .setLastIndex(9)
             .setCommitIndex(8)
             .setAppliedIndex(7)
+            .setVersion("0.4.0")
             .setMembership(MEMBERSHIP)
             .build();
     private static final String STATE_JSON = "{" + HEADER_JSON + ",\"role\":\"LEADER\",\"leader\":18446744073709551615,"
             + "\"firstIndex\":1,\"lastIndex\":9,\"commitIndex\":8,\"appliedIndex\":7,\"snapshotIndex\":0,"
-            + MEMBERSHIP_JSON + "}";
+            + "\"version\":\"0.4.0\"," + MEMBERSHIP_JSON + "}";
 
     @Test
     void aStateHasAllFields() {
