@@ -81,6 +81,17 @@ class SendQueuesTest {
         }
     }
 
+    /** Sends no request, because the messages of the catch-up can leave no memory for one. */
+    private static void awaitCatchUp(List<RaftNode<String>> leading, List<RaftNode<String>> learning)
+            throws InterruptedException {
+        for (int i = 0; i < GROUPS; i++) {
+            long index = leading.get(i).status().raft().commitIndex();
+            while (learning.get(i).status().appliedIndex() < index) {
+                Thread.sleep(10);
+            }
+        }
+    }
+
     @Test
     void aBlockedConnectionHoldsOnlyItsShareAndItsGroupsCatchUp() throws Exception {
         List<RaftNode<String>> leading = new ArrayList<>();
@@ -105,11 +116,11 @@ class SendQueuesTest {
         assertThat(leaders.status().memory().usedBytes()).isBetween(queued, MEMORY_BYTES);
         assertThat(leaders.status().memory().limitBytes()).isEqualTo(MEMORY_BYTES);
         released.complete(true);
-        learning.forEach(learner -> learner.readBarrier().join());
+        awaitCatchUp(leading, learning);
     }
 
     @Test
-    void snapshotsArriveAlthoughOnePieceExceedsTheShare() throws IOException {
+    void snapshotsArriveAlthoughOnePieceExceedsTheShare() throws Exception {
         List<RaftNode<String>> leading = new ArrayList<>();
         for (int id = 1; id <= GROUPS; id++) {
             leading.add(group(leaders, id).start());
@@ -120,8 +131,8 @@ class SendQueuesTest {
         for (int id = 1; id <= GROUPS; id++) {
             learning.add(addLearner(leading.get(id - 1), id));
         }
+        awaitCatchUp(leading, learning);
         for (RaftNode<String> learner : learning) {
-            learner.readBarrier().join();
             assertThat(learner.propose(new byte[1]).join()).isEqualTo(String.valueOf(COMMANDS + 1));
         }
     }
