@@ -10,6 +10,7 @@ import io.jangada.api.error.SessionExpiredException;
 import io.jangada.api.internal.GroupErrors;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +55,7 @@ public final class Session<R> implements AutoCloseable {
 
     private final Object lock = new Object();
     private final TreeSet<Long> unanswered = new TreeSet<>();
-    private long nextSequence = 1;
+    private long nextSequence;
     /** The time of the last command or keep-alive that has a reply. */
     private long lastUsedNanos;
 
@@ -71,6 +72,18 @@ public final class Session<R> implements AutoCloseable {
         this.keepAliveNanos =
                 Math.max(1, TimeUnit.MILLISECONDS.toNanos(opened.timeToLiveMillis()) / KEEP_ALIVES_PER_TIME_TO_LIVE);
         this.lastUsedNanos = opening.startedNanos;
+        this.nextSequence = firstSequence(clock);
+    }
+
+    /**
+     * Returns a random start for the sequence numbers. An id is a log index, so after a restore two clients can have
+     * the same one. With equal sequence numbers, one would get the result of the other. With distant ones, the higher
+     * numbers acknowledge the lower ones, whose client gets {@link SessionReply.Stale}.
+     */
+    private static long firstSequence(SessionClock clock) {
+        // The seed comes from the clock, so that a simulation repeats.
+        long seed = new SplittableRandom(clock.epochMillis()).nextLong() + clock.nanoTime();
+        return new SplittableRandom(seed).nextLong(1, Long.MAX_VALUE / 2);
     }
 
     /**
@@ -110,7 +123,7 @@ public final class Session<R> implements AutoCloseable {
         return opening.result;
     }
 
-    /** Returns the identity of this session. A group never uses it again. */
+    /** Returns the identity of this session. A group uses it again only after a restore. */
     public long id() {
         return id;
     }
@@ -223,6 +236,13 @@ public final class Session<R> implements AutoCloseable {
         }
     }
 
+    /** Returns whether the group has an acknowledgement of a number that this client has never used. */
+    private boolean belongsToAnother(SessionReply<R> reply) {
+        synchronized (lock) {
+            return reply instanceof SessionReply.Stale<R> stale && stale.acknowledged() >= nextSequence;
+        }
+    }
+
     private void used(long sentNanos) {
         synchronized (lock) {
             // The time to live starts when the command is applied, which is never before it is sent.
@@ -242,8 +262,8 @@ public final class Session<R> implements AutoCloseable {
     /** Ends this session, because the group does not have it. */
     private RaftException expired(boolean mayHaveEffect) {
         String why = "Session " + id + " has expired: no command arrived from it for its time to live, or its group was"
-                + " founded again. Read whether commands without a reply took effect, then open another"
-                + " session";
+                + " restored or bootstrapped again. Read whether commands without a reply took effect,"
+                + " then open another session";
         endWith(why);
         return GroupErrors.named(sender.group, new SessionExpiredException(why, !mayHaveEffect));
     }
@@ -337,12 +357,11 @@ public final class Session<R> implements AutoCloseable {
             if (reply instanceof SessionReply.Done<R> done) {
                 ended(sequence);
                 result.complete(done.result());
-            } else if (reply instanceof SessionReply.Expired<R>) {
+            } else if (reply instanceof SessionReply.Expired<R> || belongsToAnother(reply)) {
                 RaftException why = expired(earlierEffect);
                 ended(sequence);
                 result.completeExceptionally(why);
             } else {
-                // The reply "stale" means that another client uses the identity of this session.
                 ended(sequence);
                 result.completeExceptionally(GroupErrors.named(sender.group, unexpected(reply)));
             }

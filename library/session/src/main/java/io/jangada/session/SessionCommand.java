@@ -71,7 +71,7 @@ public sealed interface SessionCommand {
             return sessionId;
         }
 
-        /** Returns the number of the command in its session, from 1. A repeated command has the same number. */
+        /** Returns the number of the command in its session. A repeated command has the same number. */
         public long sequence() {
             return sequence;
         }

@@ -156,7 +156,7 @@ final class SessionTest {
         Session<String> session = open();
         List<Runnable> inTheNetwork = new ArrayList<>();
         group.next(1, apply -> {
-            inTheNetwork.add(() -> assertThat(apply.get()).isEqualTo(new SessionReply.Stale<>(1, 1)));
+            inTheNetwork.add(() -> assertThat(apply.get()).isInstanceOf(SessionReply.Stale.class));
             return new CompletableFuture<>();
         });
         group.next(9, FakeGroup.NO_REPLY);
