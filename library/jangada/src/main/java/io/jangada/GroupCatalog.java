@@ -1,12 +1,6 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
-import io.jangada.core.model.Entry;
-import io.jangada.core.model.HardState;
-import io.jangada.core.model.LogBase;
-import io.jangada.core.model.LogState;
-import io.jangada.core.model.NodeId;
-import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
@@ -19,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The durable list of the groups of a host. Each creation and removal is an entry in a small log, which also provides
@@ -32,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class GroupCatalog implements Closeable {
     private static final int MAX_SEGMENT_BYTES = 256 << 10;
     private static final long REMOVED = 0;
-    private static final long TERM = 1;
 
     /** The log is compacted when it has this many entries more than twice the number of groups. */
     private static final int SPARE_ENTRIES = 1_000;
@@ -45,15 +37,11 @@ final class GroupCatalog implements Closeable {
 
     private static final Listing UNKNOWN = new Listing(REMOVED, 0);
 
-    private final SegmentedLog log;
+    private final CatalogLog log;
     private final Map<GroupId, Listing> groups = new TreeMap<>(Comparator.comparingLong(GroupId::value));
 
-    private long baseIndex;
-    private long lastIndex;
-    private long sequence;
-
     private GroupCatalog(SegmentedLog log) {
-        this.log = log;
+        this.log = new CatalogLog(log);
     }
 
     static GroupCatalog open(Disk disk, LogIdentity owner, LogOptions ofGroups, Resources opened) throws IOException {
@@ -66,30 +54,26 @@ final class GroupCatalog implements Closeable {
     }
 
     private synchronized void load(String location) throws IOException {
-        LogState state = log.recovered();
-        boolean intact = state.promised().certain().index() <= state.lastIndex()
-                && state.salvage().isEmpty();
-        boolean complete = state.firstIndex() == 1;
-        baseIndex = state.firstIndex() - 1;
-        lastIndex = baseIndex;
-        while (intact && lastIndex < state.lastIndex()) {
-            for (Entry entry : log.read(lastIndex + 1, state.lastIndex(), 1 << 20)) {
-                ByteBuffer bytes = ByteBuffer.wrap(entry.payload());
-                GroupId group = new GroupId(bytes.getLong());
-                long incarnation = bytes.getLong();
-                lastIndex = entry.index();
-                if (group.equals(LIST_FOLLOWS)) {
-                    complete |= lastIndex + incarnation <= state.lastIndex();
-                } else {
-                    groups.put(group, new Listing(incarnation, removalsIn(bytes, incarnation)));
-                }
+        CatalogLog.Content content = log.recover();
+        List<byte[]> entries = content == null ? List.of() : content.entries();
+        boolean complete = content != null && content.fromStart();
+        for (int i = 0; i < entries.size(); i++) {
+            ByteBuffer bytes = ByteBuffer.wrap(entries.get(i));
+            GroupId group = new GroupId(bytes.getLong());
+            long incarnation = bytes.getLong();
+            if (group.equals(LIST_FOLLOWS)) {
+                complete |= i + incarnation < entries.size();
+            } else {
+                groups.put(group, new Listing(incarnation, removalsIn(bytes, incarnation)));
             }
         }
-        if (!intact || !complete) {
+        if (content == null || !complete) {
             throw new IOException("Cannot read the list of groups in " + location + ": it is damaged. In each group,"
                     + " replace this host by one with a new identity and an empty folder");
         }
-        proveDurable();
+        if (!content.paired()) {
+            compact();
+        }
     }
 
     /** An entry of release 0.2.0 has no count, because that version removes a group at most once. */
@@ -146,48 +130,26 @@ final class GroupCatalog implements Closeable {
     }
 
     private void update(GroupId group, Listing listing) throws IOException {
-        if (lastIndex - baseIndex > 2L * groups.size() + SPARE_ENTRIES) {
+        if (log.size() > 2L * groups.size() + SPARE_ENTRIES) {
             compact();
         }
-        write(null, List.of(entry(lastIndex + 1, group, listing)));
+        log.append(List.of(encode(group, listing)));
         groups.put(group, listing);
     }
 
-    /** Repeats all listings, and removes the earlier entries when that is durable. */
     private void compact() throws IOException {
-        long outdatedIndex = lastIndex;
-        List<Entry> entries = new ArrayList<>();
-        entries.add(entry(lastIndex + 1, LIST_FOLLOWS, new Listing(groups.size(), 0)));
-        groups.forEach((group, listing) -> entries.add(entry(outdatedIndex + entries.size() + 1, group, listing)));
-        write(null, entries);
-        write(new LogBase(outdatedIndex, TERM, false), List.of());
-        baseIndex = outdatedIndex;
+        List<byte[]> all = new ArrayList<>();
+        all.add(encode(LIST_FOLLOWS, new Listing(groups.size(), 0)));
+        groups.forEach((group, listing) -> all.add(encode(group, listing)));
+        log.replaceBy(all);
     }
 
-    private static Entry entry(long index, GroupId group, Listing listing) {
-        byte[] payload = ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
+    private static byte[] encode(GroupId group, Listing listing) {
+        return ByteBuffer.allocate(CatalogLog.LISTING_BYTES)
                 .putLong(group.value())
                 .putLong(listing.logIncarnation())
                 .putInt(listing.removals())
                 .array();
-        return Entry.command(index, TERM, payload);
-    }
-
-    private void write(@Nullable LogBase base, List<Entry> entries) throws IOException {
-        log.write(new WriteBatch(++sequence, new HardState(TERM, NodeId.NONE), base, WriteBatch.KEEP_ALL, entries));
-        log.sync();
-        lastIndex += entries.size();
-        proveDurable();
-    }
-
-    /**
-     * Without a checkpoint, damage to the last record would look like an interrupted write. The host would then delete
-     * a returned replica, and give its incarnation to an empty one.
-     */
-    private void proveDurable() throws IOException {
-        if (log.writeCheckpoint(lastIndex)) {
-            log.sync();
-        }
     }
 
     @Override

@@ -13,12 +13,18 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.disk.ForwardingDisk;
+import io.jangada.storage.disk.ForwardingFile;
 import io.jangada.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The catalog counts the removals of each group, and does not grow with them. */
 class GroupCatalogTest {
@@ -26,6 +32,7 @@ class GroupCatalogTest {
     private static final LogOptions OPTIONS = LogOptions.DEFAULT.withSegmentBytes(16 << 10);
     private static final GroupId STAYS = new GroupId(1);
     private static final GroupId MOVES = new GroupId(2);
+    private static final long MARKER = 0x5a5b_5c5d_5e5f_6061L;
 
     private final MemoryDisk disk = new MemoryDisk();
 
@@ -54,24 +61,139 @@ class GroupCatalogTest {
         }
     }
 
-    @Test
-    void damageToTheLastRecordDoesNotUndoAReturn() throws IOException {
-        long marker = 0x5a5b_5c5d_5e5f_6061L;
-        try (GroupCatalog catalog = open()) {
-            catalog.admit(MOVES, 5);
-            catalog.remove(MOVES);
-            catalog.admit(MOVES, marker);
+    private static void fill(GroupCatalog catalog) throws IOException {
+        catalog.admit(STAYS, 4);
+        catalog.admit(MOVES, 5);
+        catalog.remove(MOVES);
+        catalog.admit(MOVES, MARKER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damageToAnyBlockIsRepaired(boolean fromRelease) throws IOException {
+        if (fromRelease) {
+            writeReleased(false);
         }
-        try (DiskFile file = disk.open("0000000000000001.log")) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-            file.read(bytes, 0);
-            int at = 0;
-            while (bytes.getLong(at) != marker) {
-                at++;
+        try (GroupCatalog catalog = open()) {
+            if (fromRelease) {
+                catalog.admit(MOVES, MARKER);
+            } else {
+                fill(catalog);
             }
-            file.write(ByteBuffer.allocate(Long.BYTES), at);
+        }
+        for (String name :
+                disk.list().stream().filter(each -> each.endsWith(".log")).toList()) {
+            for (int at = 0; at < OPTIONS.segmentBytes(); at += Disk.BLOCK_BYTES) {
+                MemoryDisk copy = copy();
+                try (DiskFile file = copy.open(name)) {
+                    file.write(ByteBuffer.allocate(Disk.BLOCK_BYTES), at);
+                }
+                for (int start = 0; start < 2; start++) {
+                    try (GroupCatalog catalog = GroupCatalog.open(copy, OWNER, OPTIONS, new Resources())) {
+                        assertThat(catalog.groups()).as("%s at %d", name, at).containsExactly(STAYS, MOVES);
+                        assertThat(catalog.removals(MOVES)).isOne();
+                        catalog.admit(MOVES, MARKER);
+                    }
+                }
+            }
+        }
+    }
+
+    private MemoryDisk copy() throws IOException {
+        MemoryDisk copy = new MemoryDisk();
+        for (String name : disk.list()) {
+            try (DiskFile from = disk.open(name);
+                    DiskFile to = copy.create(name)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) from.size());
+                from.read(bytes, 0);
+                to.write(bytes.flip(), 0);
+            }
+        }
+        return copy;
+    }
+
+    @Test
+    void damageToAnEntryAndItsTwinDoesNotUndoAReturn() throws IOException {
+        try (GroupCatalog catalog = open()) {
+            fill(catalog);
+        }
+        for (String name :
+                disk.list().stream().filter(each -> each.endsWith(".log")).toList()) {
+            try (DiskFile file = disk.open(name)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+                file.read(bytes, 0);
+                for (int at = 0; at <= bytes.limit() - Long.BYTES; at++) {
+                    if (bytes.getLong(at) == MARKER) {
+                        file.write(ByteBuffer.allocate(Long.BYTES), at);
+                    }
+                }
+            }
         }
         assertThatThrownBy(this::open).hasMessageContaining("damaged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 5, 6})
+    void aPowerFailureInACompactionLosesNoGroup(int lostBlock) throws IOException {
+        List<GroupId> admitted = new ArrayList<>();
+        try (GroupCatalog catalog = GroupCatalog.open(tearing(lostBlock), OWNER, LogOptions.DEFAULT, new Resources())) {
+            assertThatThrownBy(() -> {
+                        for (int id = 1; id <= 3_000; id++) {
+                            catalog.admit(new GroupId(id), id);
+                            admitted.add(new GroupId(id));
+                        }
+                    })
+                    .hasStackTraceContaining("the power fails");
+        }
+        for (int start = 0; start < 2; start++) {
+            try (GroupCatalog catalog = open()) {
+                assertThat(catalog.groups()).isEqualTo(admitted);
+                admitted.add(new GroupId(admitted.size() + 1));
+                catalog.admit(new GroupId(admitted.size()), 5);
+            }
+        }
+    }
+
+    /** Returns the disk with a power failure in the first large write of records, which loses one block of it. */
+    private Disk tearing(int lostBlock) {
+        int block = 4 << 10;
+        return new ForwardingDisk(disk) {
+            @Override
+            public DiskFile open(String name) throws IOException {
+                return tear(super.open(name));
+            }
+
+            @Override
+            public DiskFile create(String name) throws IOException {
+                return tear(super.create(name));
+            }
+
+            private DiskFile tear(DiskFile file) {
+                return new ForwardingFile(file) {
+                    private long from = Long.MAX_VALUE;
+                    private long to;
+
+                    @Override
+                    public void write(ByteBuffer source, long position) throws IOException {
+                        if (source.mismatch(ByteBuffer.allocate(source.remaining())) >= 0) {
+                            from = Math.min(from, position);
+                            to = position + source.remaining();
+                        }
+                        super.write(source, position);
+                    }
+
+                    @Override
+                    public void force(boolean metadata) throws IOException {
+                        if (to - from > 7L * block) {
+                            super.write(ByteBuffer.allocate(block), from + (long) lostBlock * block);
+                            throw new IOException("the power fails");
+                        }
+                        from = Long.MAX_VALUE;
+                        super.force(metadata);
+                    }
+                };
+            }
+        };
     }
 
     private static Entry released(long index, GroupId group, long incarnation) {
