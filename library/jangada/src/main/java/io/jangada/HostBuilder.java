@@ -3,7 +3,6 @@ package io.jangada;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ClusterId;
-import io.jangada.api.GroupId;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
@@ -185,10 +184,7 @@ public final class HostBuilder {
             opened.add(log);
             environment.opened(log);
             HostStores stores = new HostStores(log, environment);
-            // A crash may have interrupted a removal.
-            for (GroupId removed : catalog.removed()) {
-                stores.delete(removed);
-            }
+            stores.finishRemovals(catalog.removed());
             Transport transport = endpoint.open(defaults, catalog.incarnation());
             opened.add(transport::close);
             boolean nests = endpoint.isCustom() && !(transport instanceof TcpTransport);

@@ -25,7 +25,7 @@ sealed interface HostFolder {
 
     Disk open(GroupId group) throws IOException;
 
-    /** Deletes the data of a group, if it has any. */
+    /** Durably deletes the data of a group, if it has any. */
     void delete(GroupId group) throws IOException;
 
     record OnDisk(Path path) implements HostFolder {
@@ -61,6 +61,7 @@ sealed interface HostFolder {
                         Files.delete(file);
                     }
                 }
+                RealDisk.open(path.resolve("groups")).sync();
             }
         }
 

@@ -2,13 +2,50 @@ package io.jangada;
 
 import io.jangada.api.GroupId;
 import io.jangada.storage.SharedLog;
+import io.jangada.storage.disk.Disk;
 import java.io.IOException;
+import java.util.List;
+import java.util.Set;
 
 /** The data of the groups of a host: their shared log, and a folder for the snapshots and members of each. */
 record HostStores(SharedLog log, HostEnvironment environment) {
-    /** Removes a group from the log, and then deletes its folder. Does nothing for data that does not exist. */
+    /**
+     * Deletes the folder of a group, and then removes the group from the log. So a removed group that is still in the
+     * log shows an unfinished deletion. Does nothing for data that does not exist.
+     */
     void delete(GroupId group) throws IOException {
+        environment.delete(group);
         log.remove(group);
+    }
+
+    /**
+     * Deletes what a failed removal, or a failed return, has left of these removed groups. Any other data in their
+     * folders comes from an operator, and stays.
+     *
+     * @return whether anything was left
+     */
+    boolean finishRemovals(List<GroupId> removed) throws IOException {
+        Set<GroupId> inLog = Set.copyOf(log.groups());
+        List<GroupId> unfinished = removed.stream().filter(inLog::contains).toList();
+        for (GroupId group : unfinished) {
+            if (environment.open(group).list().contains("IDENTITY")) {
+                log.remove(group); // The folder has a log of its own, so this host has not written it.
+            } else {
+                delete(group);
+            }
+        }
+        return !unfinished.isEmpty();
+    }
+
+    /** Prepares the folder of a removed group for a new replica, or refuses if it has data. */
+    void prepareReturn(GroupId group) throws IOException {
+        finishRemovals(List.of(group));
+        Disk folder = environment.open(group);
+        if (folder.list().stream().anyMatch(name -> !name.startsWith("MEMBERS"))) {
+            throw new IOException("Cannot start group " + group + ": it was removed from this host, but "
+                    + folder.location() + " contains data. Move that folder away. To start a group from it, give it"
+                    + " the name of an unused group id");
+        }
         environment.delete(group);
     }
 }

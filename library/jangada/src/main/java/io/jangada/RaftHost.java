@@ -43,7 +43,7 @@ public final class RaftHost implements AutoCloseable {
 
     private final HostParts parts;
     private final Resources opened;
-    /** The latest node of each group. It may be closed. */
+    /** The latest node of each group, until it has closed its files. */
     private final Map<GroupId, RunningNode<?>> nodes = new HashMap<>();
     /** The groups that are being started or removed. */
     private final Set<GroupId> changing = new HashSet<>();
@@ -119,8 +119,7 @@ public final class RaftHost implements AutoCloseable {
             throw cannotStart(
                     group, "it has returned " + ReplicaIncarnation.MAX_GENERATION + " times. Use another host");
         }
-        // The removal, or an earlier attempt to return, may have failed halfway.
-        parts.stores().delete(group);
+        parts.stores().prepareReturn(group);
     }
 
     private synchronized void requireRoom(GroupId group) {
@@ -221,15 +220,20 @@ public final class RaftHost implements AutoCloseable {
      * votes only after the group has added it as a new member.
      *
      * @return false if this host does not have the group
+     * @throws IOException if the disk fails, or if the node still writes after ten seconds. Repeat the call to finish
      */
     public boolean remove(GroupId group) throws IOException {
         RunningNode<?> node = beginChange(requireNonNull(group, "group"));
         try {
             if (!parts.catalog().contains(group)) {
-                return false;
+                return parts.catalog().isRemoved(group) && parts.stores().finishRemovals(List.of(group));
             }
             if (node != null) {
                 node.close();
+                if (keepsFiles(group)) {
+                    throw new IOException("Cannot remove group " + group + " yet: its node is closed, but still waits"
+                            + " for the disk or for a snapshot. Nothing was deleted; repeat this call later");
+                }
             }
             parts.catalog().remove(group);
             parts.stores().delete(group);
@@ -237,6 +241,10 @@ public final class RaftHost implements AutoCloseable {
         } finally {
             endChange(group);
         }
+    }
+
+    private synchronized boolean keepsFiles(GroupId group) {
+        return nodes.containsKey(group);
     }
 
     /** Excludes other changes of the group, and returns its latest node. */

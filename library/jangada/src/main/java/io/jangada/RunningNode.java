@@ -134,9 +134,10 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
 
     private void closeParts() {
         Resources all = new Resources();
-        all.add(afterClose::run);
         // If a thread still waits for a hanging disk, the folder stays locked, so that no other node writes to it.
+        // A later call closes the files.
         if (!node.usesPorts()) {
+            all.add(afterClose::run);
             all.add(files);
         }
         all.add(services);

@@ -9,6 +9,7 @@ import io.jangada.core.step.WriteBatch;
 import io.jangada.core.step.WriteBatch.SalvageFate;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.file.FileNames;
+import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.log.LogFolder;
 import io.jangada.storage.shared.ReplicaLog;
 import java.io.IOException;
@@ -46,6 +47,19 @@ final class LogImport {
             target.publish(replica);
             LOG.info("moved the log of group {} from {} to {}", group, folder.location(), target.location());
             return replica;
+        }
+    }
+
+    /**
+     * Returns whether this replica equals the log in the folder, as after a crash between the copy and the deletion.
+     * The folder id alone does not show that: an operator may have put a newer or older state of the log there.
+     */
+    static boolean hasCopied(SharedLog target, ReplicaLog replica, Disk folder) throws IOException {
+        if (replica.folderId() != FolderIdentity.load(folder).folderId()) {
+            return false;
+        }
+        try (StoppedLog source = StoppedLog.read(folder)) {
+            return source.log().recovered().equals(target.call(writer -> replica.state()));
         }
     }
 

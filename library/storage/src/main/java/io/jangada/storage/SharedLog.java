@@ -7,7 +7,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.file.FileNames;
-import io.jangada.storage.format.FolderIdentity;
 import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.FolderOwner;
 import io.jangada.storage.log.LogFailure;
@@ -205,12 +204,14 @@ public final class SharedLog implements Closeable {
         if (!names.contains(FileNames.IDENTITY)) {
             if (known == null) {
                 LogImport.requireNoLostLog(folder, names);
+            } else if (names.contains(FileNames.IDENTITY_STAGED)) {
+                LogFolder.deleteLog(folder);
             }
             return known != null
                     ? known
                     : publish(create(group, options.folderIds().getAsLong()));
         }
-        if (known == null || known.folderId() != FolderIdentity.load(folder).folderId()) {
+        if (known == null || !LogImport.hasCopied(this, known, folder)) {
             if (known != null) {
                 requireUnused(known, folder);
                 remove(known);
@@ -227,7 +228,8 @@ public final class SharedLog implements Closeable {
                     folder.location(),
                     "a log, although group " + known.group() + " has another one in " + location(),
                     "only snapshots",
-                    "Move this folder away, or remove the group from the host before you put it there.");
+                    "To continue the group, move the copied files away. To start another group from them, put them"
+                            + " into the folder of an unused group id.");
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public final class NodeLifecycle<R> {
 
     private volatile boolean closed;
     private volatile boolean stopped;
-    private volatile boolean portsInUse;
+    private volatile List<BooleanSupplier> usersOfPorts = List.of();
 
     public NodeLifecycle(
             NodeId self,
@@ -135,7 +136,7 @@ public final class NodeLifecycle<R> {
 
     /** Returns whether a worker of this closed node still uses the ports, because a disk hangs. */
     public boolean portsInUse() {
-        return portsInUse;
+        return usersOfPorts.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
     /**
@@ -165,7 +166,7 @@ public final class NodeLifecycle<R> {
         closed = true;
         Shutdown<R> shutdown = new Shutdown<>(self, loop, journal, applier, snapshots, callbacks, limit, usedNanos);
         shutdown.stop(runners);
-        portsInUse = shutdown.portsInUse();
+        usersOfPorts = shutdown.usersOfPorts();
         stopped = true;
         failOpenRequests();
         shutdown.awaitCallbacks();

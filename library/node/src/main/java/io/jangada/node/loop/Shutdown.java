@@ -12,11 +12,14 @@ import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.WorkerRunner;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +45,7 @@ final class Shutdown<R> {
     private final CallbackExecutor callbacks;
     private final Duration limit;
     private final long untilNanos;
-    private boolean portsInUse;
+    private final List<BooleanSupplier> usersOfPorts = new ArrayList<>();
 
     Shutdown(
             NodeId self,
@@ -110,7 +113,7 @@ final class Shutdown<R> {
         thread.setDaemon(true);
         thread.start();
         if (!written.completeOnTimeout(false, leftNanos(), TimeUnit.NANOSECONDS).join()) {
-            portsInUse = true;
+            usersOfPorts.add(thread::isAlive);
             report("the disk of the log", thread);
         }
     }
@@ -136,7 +139,7 @@ final class Shutdown<R> {
             inUserCode = applier.calls().borrow(call -> report(call.what(), call.thread()));
         }
         if (!inUserCode) {
-            portsInUse = true;
+            usersOfPorts.add(() -> !runner.awaitEnd(1));
             report("the disk or the snapshot that the worker \"" + worker.roleName() + "\" uses", thread);
         }
     }
@@ -168,8 +171,8 @@ final class Shutdown<R> {
                 CallWatchdog.stackOf(thread));
     }
 
-    /** Returns whether an abandoned worker may still use the storage or the snapshots. */
-    boolean portsInUse() {
-        return portsInUse;
+    /** Returns a test for each abandoned worker, which is true while it may use the storage or the snapshots. */
+    List<BooleanSupplier> usersOfPorts() {
+        return List.copyOf(usersOfPorts);
     }
 }

@@ -160,16 +160,20 @@ public final class LogFolder {
     }
 
     /**
-     * Durably deletes the log in a folder, and keeps the snapshots and the members. The identity is deleted last, so it
-     * shows that a crash has interrupted this.
+     * Durably deletes the log in a folder, and keeps the snapshots and the members. The identity is first renamed and
+     * deleted last, so an incomplete log is never mistaken for a whole one.
      */
     public static void deleteLog(Disk disk) throws IOException {
         List<String> names = disk.list();
+        if (names.contains(FileNames.IDENTITY)) {
+            disk.rename(FileNames.IDENTITY, FileNames.IDENTITY_STAGED);
+            disk.sync();
+        }
         deleteIfPresent(disk, names, FileNames.segmentsIn(names));
         deleteIfPresent(disk, names, FileNames.sparesIn(names));
-        deleteIfPresent(disk, names, List.of(FileNames.NEXT_SEGMENT, FileNames.IDENTITY_STAGED, FileNames.LOCK));
+        deleteIfPresent(disk, names, List.of(FileNames.NEXT_SEGMENT, FileNames.LOCK));
         disk.sync();
-        disk.delete(FileNames.IDENTITY);
+        disk.delete(FileNames.IDENTITY_STAGED);
         disk.sync();
     }
 
