@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param interval the time since the first of those entries was applied; zero for no limit
  */
 public record SnapshotPolicy(long everyEntries, long everyBytes, Duration interval) {
-    /** Every 100,000 entries or 64 MiB. */
+    /** Every 100,000 entries or 64 MiB, but not before the entries have half the size of the previous snapshot. */
     public static final SnapshotPolicy DEFAULT = new SnapshotPolicy(100_000, 64L << 20);
 
     /** Only on request. */

@@ -1,12 +1,19 @@
 package io.jangada.node.apply;
 
 import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.Entry;
 import io.jangada.node.SnapshotPolicy;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Counts entries, bytes and time for a {@link SnapshotPolicy}. Only for the thread of the {@link Applier}. */
 final class SnapshotSchedule {
+    /** The defaults of a node and of a group on a host. */
+    private static final List<SnapshotPolicy> DEFAULTS =
+            List.of(SnapshotPolicy.DEFAULT, new SnapshotPolicy(10_000, 4 << 20));
+
     private volatile SnapshotPolicy policy = SnapshotPolicy.ON_REQUEST;
     private long countedFrom;
     private long bytes;
@@ -32,7 +39,7 @@ final class SnapshotSchedule {
     }
 
     /** Updates the deadline, and returns whether a snapshot of this index is due. */
-    boolean check(long index, Clock clock) {
+    boolean check(long index, Clock clock, SnapshotStore store) {
         SnapshotPolicy current = policy;
         deadlineNanos = Long.MAX_VALUE;
         if (index > countedFrom && !current.interval().isZero()) {
@@ -48,7 +55,23 @@ final class SnapshotSchedule {
             }
             deadlineNanos = intervalStartNanos + length;
         }
-        return index - countedFrom >= current.everyEntries() || bytes >= current.everyBytes();
+        boolean counted = index - countedFrom >= current.everyEntries() || bytes >= current.everyBytes();
+        return counted && (!isDefault(current) || bytes >= leastBytes(store));
+    }
+
+    private static boolean isDefault(SnapshotPolicy policy) {
+        return DEFAULTS.contains(policy.withInterval(Duration.ZERO));
+    }
+
+    /**
+     * Returns half the size of the newest snapshot, so that snapshots write at most twice as much as commands (thesis
+     * §5.1.2). A snapshot of files costs only its new files.
+     */
+    private static long leastBytes(SnapshotStore store) {
+        return store.newest()
+                .filter(meta -> !meta.inFiles())
+                .map(meta -> meta.sizeBytes() / 2)
+                .orElse(0L);
     }
 
     /** Returns the end of the interval, or {@code Long.MAX_VALUE} if none runs or a snapshot is already due. */

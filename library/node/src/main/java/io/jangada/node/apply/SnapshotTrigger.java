@@ -175,7 +175,7 @@ public final class SnapshotTrigger {
 
     /** Takes a snapshot if one is due or requested. The state is that after the entry {@code appliedIndex}. */
     void batchEnded(long appliedIndex, Clock clock) {
-        boolean due = (schedule.check(index, clock) || compactTo > 0) && term > 0;
+        boolean due = (schedule.check(index, clock, store) || compactTo > 0) && term > 0;
         if (appliedIndex < index || writer.isBusy() || !(due || isRequested())) {
             return;
         }
