@@ -14,7 +14,6 @@ import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.format.RecordBody;
 import io.jangada.storage.format.RecordHeader;
 import io.jangada.storage.index.LogIndex;
-import io.jangada.storage.index.RecordPlace;
 import io.jangada.storage.segment.ScannedRecord;
 import io.jangada.storage.segment.SegmentScanner;
 import java.io.Closeable;
@@ -141,10 +140,6 @@ public final class LogReader implements Closeable {
     }
 
     private boolean readSegment(LogIndex.Location location, Collected into) throws IOException {
-        if (location.segment() == RecordPlace.LOST.segment()) {
-            throw new CorruptLogException(
-                    disk.location(), "(removed)", 0, "the record was damaged; cannot read entry " + into.next);
-        }
         ReadFile file = borrow(location.segment());
         try {
             boolean full = scan(file, location, into);

@@ -157,28 +157,17 @@ final class SegmentReclaimer {
         return first + entries.size() - 1;
     }
 
-    /** Leaves a span for the next pass, or declares its first record lost. Returns the last skipped entry. */
+    /** Leaves a span for the next pass, because a read error can be temporary. Returns the last skipped entry. */
     private long skip(LogIndex.Span span, ReplicaLog replica, IOException failure) {
         String problem = failure.toString();
         if (failure instanceof CorruptLogException damage) {
             problem = damage.file() + " in " + files.disk().location() + " is damaged at offset " + damage.offset();
-            if (retries.isExhausted()) {
-                long first = span.firstIndex();
-                long last = replica.index().find(first, 0).lastIndex();
-                LOG.warn(
-                        "the entries {} to {} of group {} are lost: {}. Restart the group, so that it fetches them",
-                        first,
-                        last,
-                        replica.group(),
-                        problem);
-                replica.setDamaged();
-                moves.add(new Move(replica, first, (int) (last - first + 1), RecordPlace.LOST));
-                return last;
-            }
+            replica.setDamaged();
         }
         if (retries.fail()) {
             LOG.warn(
-                    "cannot read old entries of group {}: {}. The shared log grows and tries again; check the disk",
+                    "cannot read old entries of group {}: {}. The shared log grows and tries again. Check the disk;"
+                            + " if the damage stays, restart the group, so that it fetches the entries",
                     replica.group(),
                     problem);
         }

@@ -257,6 +257,7 @@ public final class SharedWriter implements Closeable {
             makeRoomFor(0);
             damaged.forEach(span -> replica.head().lose(span.firstIndex(), span.lastIndex()));
             replica.index().separateRanges();
+            reclaimer.requestCheck();
             replica.head().skipSequence();
             setChanged(replica);
             syncTwice();

@@ -119,12 +119,12 @@ class SharedLogReclaimTest {
             append(run, run.groups.get(1), 100);
             run.view(run.groups.get(1)).sync();
         }
-        run.reclaim(MINUTE);
+        run.reclaim(Duration.ofHours(1));
         assertThat(run.segments()).contains(FIRST_SEGMENT);
 
         run.disk.replace(FIRST_SEGMENT, content);
         run.disk.setFaults((operation, number, file) -> assertThat(file).isNotEqualTo("0000000000000001.spare"));
-        assertThat(run.reclaim(MINUTE)).isTrue();
+        assertThat(run.reclaim(MINUTE.multipliedBy(2))).isTrue();
         assertThat(run.disk.list()).doesNotContain(FIRST_SEGMENT, "0000000000000001.spare");
         requireIntactAfterCrash(run);
     }
