@@ -330,6 +330,16 @@ class LeaderSnapshotTest {
     }
 
     @Test
+    void aNearlyFullDiskKeepsNoTrailingEntries() {
+        Core core = leader();
+        core.receive(AppendResponse.matched(B, ME, 5, 13));
+        core.step(new Event.SnapshotTaken(Core.snapshot(13, 5)));
+        assertThat(core.raft.status().firstIndex()).isEqualTo(13);
+        core.step(new Event.Space(SpaceLevel.SCARCE));
+        assertThat(core.raft.status().firstIndex()).isEqualTo(14);
+    }
+
+    @Test
     void aSnapshotThatTheLogHasPassedDuringTheQueryIsNotSent() {
         Core core = asking();
         SnapshotMeta newer = Core.snapshot(13, 5);

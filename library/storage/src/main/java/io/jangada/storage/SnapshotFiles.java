@@ -4,6 +4,7 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.StorageSpace;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
@@ -12,6 +13,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.FolderIdentity;
+import io.jangada.storage.format.FolderKind;
 import io.jangada.storage.log.SpaceMonitor;
 import io.jangada.storage.snapshot.ContentReader;
 import io.jangada.storage.snapshot.HeldParts;
@@ -354,12 +356,22 @@ public final class SnapshotFiles implements SnapshotStore {
                     present = IncomingSnapshot.start(disk, folder, parts, meta, options.chunkBytes());
                     incoming = present;
                 }
+                present.requireSpace(freeBytes(), newest().orElse(null));
                 return stage(piece, present);
             } catch (IOException | RuntimeException | Error e) {
                 abandonAfter(e);
                 throw e;
             }
         }
+    }
+
+    /** On a host, the reserve also keeps the other groups working, so only small snapshots may use it. */
+    private long freeBytes() {
+        if (folder.kind() != FolderKind.SHARED) {
+            return disk.usableBytes();
+        }
+        StorageSpace now = space.check();
+        return Math.max(now.reserveBytes() / 16, now.usableBytes() - now.reserveBytes());
     }
 
     private Staged stage(SnapshotRequest piece, IncomingSnapshot into) throws IOException {

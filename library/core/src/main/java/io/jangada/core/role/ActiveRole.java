@@ -77,7 +77,11 @@ abstract sealed class ActiveRole implements EventHandler, MessageHandler permits
 
     /** The free disk space is in {@link DiskSpace} already. */
     @Override
-    public final void onSpace(Event.Space event) {}
+    public final void onSpace(Event.Space event) {
+        if (context.releaseTrailingEntries()) {
+            LogCompaction.compact(context.log, context.writes, keptAfter());
+        }
+    }
 
     @Override
     public final void onSnapshotTaken(Event.SnapshotTaken event) {

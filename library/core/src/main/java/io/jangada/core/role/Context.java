@@ -218,6 +218,20 @@ final class Context {
     void snapshotTaken(SnapshotMeta snapshot, long largeBefore) {
         LogCompaction.snapshotTaken(snapshot, largeBefore, config.snapshots(), log);
         memberships.compactTo(log.snapshotIndex());
+        releaseTrailingEntries();
+    }
+
+    /**
+     * Lets the log remove all entries that the snapshot covers, if the disk is nearly full. They only save a slow
+     * follower the transfer of a snapshot, and without commands no later snapshot would remove them.
+     */
+    boolean releaseTrailingEntries() {
+        boolean releases =
+                !disk.space().isAmple() && !log.isOfWitness() && log.snapshotIndex() <= log.applicableIndex();
+        if (releases) {
+            log.setCompactableIndex(log.snapshotIndex());
+        }
+        return releases;
     }
 
     /** Compacts the log of a witness up to the snapshot of a leader. See {@link WitnessCompaction}. */

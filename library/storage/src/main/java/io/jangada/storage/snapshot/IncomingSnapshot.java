@@ -79,6 +79,21 @@ public final class IncomingSnapshot implements Closeable {
     }
 
     /**
+     * Refuses a snapshot whose missing part cannot fit, before it fills the disk.
+     *
+     * @param own the newest snapshot of this node, whose files need not arrive again
+     */
+    public void requireSpace(long freeBytes, @Nullable SnapshotMeta own) throws IOException {
+        long held = own != null && own.inFiles() && meta.inFiles() ? own.sizeBytes() : 0;
+        long missing = meta.sizeBytes() - received() - held;
+        if (missing > freeBytes) {
+            throw new IOException("cannot receive the snapshot of index " + meta.index() + ": it needs " + missing
+                    + " more bytes, but may use only " + freeBytes + " in " + disk.location() + "; free space"
+                    + " there, or remove this member from its group");
+        }
+    }
+
+    /**
      * Stores a piece that starts at the first missing byte.
      *
      * @throws SnapshotFormatException if the content is not what was announced

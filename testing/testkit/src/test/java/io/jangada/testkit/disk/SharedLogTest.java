@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.Storage;
+import io.jangada.core.message.SnapshotOutcome;
+import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.Salvage;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.CorruptLogException;
@@ -20,6 +24,8 @@ import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogView;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.testkit.conformance.ConformanceSuite;
 import io.jangada.testkit.conformance.StoreFixture;
@@ -191,18 +197,20 @@ class SharedLogTest {
     }
 
     @Test
-    void aDamagedRecordDoesNotKeepItsSegment() throws IOException {
+    void aDamagedRecordKeepsItsSegmentUntilItsGroupRestarts() throws IOException {
         SharedLogRun run = withDamagedEntry();
         String first = run.segments().get(0);
         for (int step = 0; step < 100; step++) {
             run.replace(run.groups.get(1));
         }
+        assertThat(run.reclaim(Duration.ofHours(1))).isFalse();
+        assertThat(run.segments()).contains(first);
+        ModelledGroup hit = run.groups.get(0);
+        requireOnlySecondEntryLost(run, run.reopen(hit));
         assertThat(run.reclaim(Duration.ofMinutes(3))).isTrue();
         assertThat(run.segments()).doesNotContain(first);
-        ModelledGroup hit = run.groups.get(0);
         SharedLogRun restarted = run.onCopy().open();
         requireOnlySecondEntryLost(restarted, restarted.view(hit));
-        requireOnlySecondEntryLost(run, run.reopen(hit));
     }
 
     @Test
@@ -251,6 +259,23 @@ class SharedLogTest {
                         .space()
                         .level())
                 .isEqualTo(SpaceLevel.EXHAUSTED);
+    }
+
+    @Test
+    void aSnapshotThatWouldUseTheReserveIsRefusedBeforeItsFirstByte() throws IOException {
+        SharedLogRun run = new SharedLogRun(1).open();
+        run.disk.setCapacity(10 << 20);
+        SharedLogView view = run.log().open(GROUP, new MemoryDisk(), 4 << 20);
+        try (SnapshotFiles snapshots = SnapshotFiles.open(view, SnapshotOptions.DEFAULT, 0)) {
+            assertThatThrownBy(() -> snapshots.stage(firstPieceOf(7 << 20))).hasMessageContaining("more bytes");
+            assertThat(snapshots.stage(firstPieceOf(5 << 20)).outcome()).isEqualTo(SnapshotOutcome.WANTS_MORE);
+        }
+    }
+
+    private static SnapshotRequest firstPieceOf(long snapshotBytes) {
+        MembershipAt members = new MembershipAt(1, Membership.ofVoters(NodeId.of(2)));
+        SnapshotMeta meta = new SnapshotMeta(9, 1, members, snapshotBytes, 1);
+        return new SnapshotRequest(NodeId.of(2), NodeId.of(1), 1, meta, 0, new byte[0]);
     }
 
     @Test
