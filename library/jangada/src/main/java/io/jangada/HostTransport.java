@@ -11,6 +11,7 @@ import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
+import io.jangada.node.SharedTransport;
 import io.jangada.transport.PeerFrames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,7 +75,10 @@ record HostTransport(Transport transport, boolean nests) implements Transport {
 
     @Override
     public void members(GroupId group, Membership membership) {
-        transport.members(group, membership);
+        // A custom transport cannot try several addresses, so it gets only the newest ones.
+        if (!nests || group.equals(SharedTransport.HOST_GROUP)) {
+            transport.members(group, membership);
+        }
     }
 
     @Override

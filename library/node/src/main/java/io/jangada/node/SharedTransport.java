@@ -7,7 +7,6 @@ import io.jangada.api.HostStatus;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
-import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.host.GroupTransport;
 import io.jangada.node.host.HostHeartbeats;
@@ -50,10 +49,7 @@ public final class SharedTransport implements AutoCloseable {
         this.groups = new HostedGroups(clock.nanoTime());
         this.heartbeats = new HostHeartbeats(self, transport, timing, clock, groups, seed);
         this.leaders = new LeaderPlacement(heartbeats, groups, seed);
-        this.members = new HostMembers(hosts -> {
-            transport.members(HOST_GROUP, Membership.ofVoters(hosts));
-            heartbeats.members(hosts.keySet());
-        });
+        this.members = new HostMembers(transport, heartbeats::members);
         transport.register(HOST_GROUP, heartbeats);
     }
 

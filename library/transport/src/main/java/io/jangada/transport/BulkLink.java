@@ -127,7 +127,7 @@ final class BulkLink implements Dialer.Events {
     @Override
     public void ended(OutgoingConnection connection, String why) {
         if (!connection.isAccepted()) {
-            failed(why);
+            dialer.fail(why);
             return;
         }
         LOG.debug("the connection for snapshots to {} ended: {}", name, SafeText.escape(why));

@@ -30,7 +30,7 @@ final class Dialer {
 
     /** Receives the events of the attempts and connections, on the thread of the dialer. */
     interface Events extends OutgoingConnection.Events {
-        /** Called if the name look-up or the connect fails; not after {@link #close}. */
+        /** Called if the name look-up, the connect or the greeting fails. */
         void failed(String why);
     }
 
@@ -119,14 +119,27 @@ final class Dialer {
             return;
         }
         int round = attempts++
-                / (1 + context.directory().alternativesOf(target.peer()).size());
+                / context.directory()
+                        .candidatesOf(target.peer(), target.address())
+                        .size();
         InetAddress host = addresses.get(Math.floorMod(round, addresses.size()));
         connect(new InetSocketAddress(host, dialed.getPort()), context.tls());
     }
 
-    private void fail(String why) {
-        context.directory().dialFailed(target.peer(), target.address(), dialed);
+    /** Ends the current attempt, so that the next one can use another address. */
+    void fail(String why) {
+        if (!closed) {
+            context.directory().dialFailed(target.peer(), target.address(), dialed);
+        }
         events.failed(dialed.equals(target.address()) ? why : "at its address " + AddressText.of(dialed) + ": " + why);
+    }
+
+    /** Records that the peer has accepted the current attempt. Returns the peer and that address, for log lines. */
+    String succeed() {
+        if (!closed) {
+            context.directory().dialSucceeded(target.peer(), dialed);
+        }
+        return new Target(target.peer(), dialed, target.ownAddress()).name();
     }
 
     /** Connects with TLS, or in plain text if {@code tls} is null. */

@@ -8,13 +8,15 @@ import io.jangada.core.model.NodeId;
 import io.jangada.transport.address.AddressText;
 import io.jangada.transport.wire.Announcement;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +34,10 @@ final class MemberDirectory {
      * @param address null if it is unknown
      * @param text the address text in the latest membership that has one, or ""
      * @param incarnations more than one if the groups disagree
+     * @param others the addresses in other memberships, if the groups disagree
      */
-    private record Member(@Nullable InetSocketAddress address, String text, Set<Long> incarnations) {}
+    private record Member(
+            @Nullable InetSocketAddress address, String text, Set<Long> incarnations, List<InetSocketAddress> others) {}
 
     private final TransportConfig config;
     private final LogThrottle throttle;
@@ -41,8 +45,14 @@ final class MemberDirectory {
     /** The memberships, with the latest change last. */
     private final Map<GroupId, Membership> byGroup = new LinkedHashMap<>();
 
-    /** The number of failed attempts to connect to each member that has several addresses. */
-    private final Map<NodeId, Integer> failures = new ConcurrentHashMap<>();
+    /** The address for the next attempt to connect to each member. */
+    private final Map<NodeId, InetSocketAddress> next = new HashMap<>();
+
+    /** The latest address at which each member has accepted a connection. */
+    private final Map<NodeId, InetSocketAddress> reached = new HashMap<>();
+
+    /** The address in the latest greeting of each member. */
+    private final Map<NodeId, InetSocketAddress> announced = new HashMap<>();
 
     private volatile Map<NodeId, Member> members;
     private volatile Announcement announcement = Announcement.ofThisVersion(Map.of());
@@ -55,7 +65,7 @@ final class MemberDirectory {
 
     private Map<NodeId, Member> configured() {
         Map<NodeId, Member> all = new HashMap<>();
-        config.peers().forEach((node, address) -> all.put(node, new Member(address, "", Set.of())));
+        config.peers().forEach((node, address) -> all.put(node, new Member(address, "", Set.of(), List.of())));
         all.remove(config.self());
         return Map.copyOf(all);
     }
@@ -81,7 +91,8 @@ final class MemberDirectory {
         }
         all.remove(config.self());
         members = Map.copyOf(all);
-        failures.keySet().retainAll(all.keySet());
+        Stream.of(next, reached, announced)
+                .forEach(addresses -> addresses.keySet().retainAll(all.keySet()));
     }
 
     private Member merged(NodeId node, @Nullable Member previous, MemberInfo info) {
@@ -94,7 +105,11 @@ final class MemberDirectory {
             incarnations.add(info.incarnation());
         }
         String text = info.address().isEmpty() && previous != null ? previous.text() : info.address();
-        return new Member(address, text, Set.copyOf(incarnations));
+        List<InetSocketAddress> others = new ArrayList<>(previous == null ? List.of() : previous.others());
+        if (previous != null && previous.address() != null && !previous.text().equals(text)) {
+            others.add(previous.address());
+        }
+        return new Member(address, text, Set.copyOf(incarnations), List.copyOf(others));
     }
 
     private @Nullable InetSocketAddress read(NodeId node, String text) {
@@ -144,28 +159,80 @@ final class MemberDirectory {
         return address == null ? config.peers().get(node) : address;
     }
 
-    /** Returns the further addresses of a member. */
+    /** Returns the further addresses of a member in the memberships. */
     List<InetSocketAddress> alternativesOf(NodeId node) {
-        String text = textOf(node);
-        try {
-            return text.isEmpty() ? List.of() : config.addresses().readAlternatives(text);
-        } catch (RuntimeException e) {
-            logUnreadable(node, text, ": " + TransportContext.describe(e));
+        Member member = members.get(node);
+        if (member == null || member.text().isEmpty()) {
             return List.of();
         }
+        List<InetSocketAddress> all = new ArrayList<>(member.others());
+        try {
+            all.addAll(0, config.addresses().readAlternatives(member.text()));
+        } catch (RuntimeException e) {
+            logUnreadable(node, member.text(), ": " + TransportContext.describe(e));
+        }
+        return all;
     }
 
-    /** Returns the address for the next attempt to connect: the first one, or an alternative after failures. */
-    InetSocketAddress addressToDial(NodeId node, InetSocketAddress first) {
-        List<InetSocketAddress> alternatives = alternativesOf(node);
-        int position = Math.floorMod(failures.getOrDefault(node, 0), alternatives.size() + 1);
-        return position == 0 ? first : alternatives.get(position - 1);
+    /**
+     * Returns the addresses to try in turn, because a membership can be wrong or outdated. The address in a greeting
+     * counts only if an incarnation can prove that the member itself answers there.
+     */
+    synchronized List<InetSocketAddress> candidatesOf(NodeId node, InetSocketAddress first) {
+        Member member = members.get(node);
+        List<InetSocketAddress> all = new ArrayList<>(List.of(first));
+        all.add(reached.getOrDefault(node, first));
+        all.addAll(alternativesOf(node));
+        if (member != null && !member.incarnations().isEmpty()) {
+            all.add(announced.getOrDefault(node, first));
+        }
+        List<InetSocketAddress> distinct = new ArrayList<>();
+        for (InetSocketAddress address : all) {
+            if (positionOf(address, distinct) < 0) {
+                distinct.add(address);
+            }
+        }
+        return distinct;
+    }
+
+    private static int positionOf(InetSocketAddress address, List<InetSocketAddress> list) {
+        return IntStream.range(0, list.size())
+                .filter(position -> AddressText.same(list.get(position), address))
+                .findFirst()
+                .orElse(-1);
+    }
+
+    /** Returns the address for the next attempt to connect: the first one, or another candidate after failures. */
+    synchronized InetSocketAddress addressToDial(NodeId node, InetSocketAddress first) {
+        List<InetSocketAddress> candidates = candidatesOf(node, first);
+        return candidates.get(Math.max(0, positionOf(next.getOrDefault(node, first), candidates)));
     }
 
     /** Selects the next address of a member, unless another failure has already replaced this one. */
     synchronized void dialFailed(NodeId node, InetSocketAddress first, InetSocketAddress failed) {
-        if (!alternativesOf(node).isEmpty() && addressToDial(node, first).equals(failed)) {
-            failures.merge(node, 1, Integer::sum);
+        if (isMember(node) && AddressText.same(addressToDial(node, first), failed)) {
+            List<InetSocketAddress> candidates = candidatesOf(node, first);
+            next.put(node, candidates.get((positionOf(failed, candidates) + 1) % candidates.size()));
+        }
+    }
+
+    /** Records that a member has accepted a connection at this address. */
+    synchronized void dialSucceeded(NodeId node, InetSocketAddress address) {
+        if (isMember(node)) {
+            reached.put(node, address);
+            next.put(node, address);
+        }
+    }
+
+    /** Lets the next attempt use the address that the memberships have just given to a member. */
+    synchronized void moved(NodeId node) {
+        next.remove(node);
+    }
+
+    /** Records the address in the greeting of a member. */
+    synchronized void greeted(NodeId node, InetSocketAddress address) {
+        if (isMember(node)) {
+            announced.put(node, address);
         }
     }
 

@@ -14,13 +14,14 @@ import java.util.IdentityHashMap;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a connection to one peer at one address open, and connects again with growing pauses. Passes messages to this
- * connection, and snapshots to the {@link BulkLink}.
+ * Keeps a connection to one peer open, and connects again with growing pauses. Passes messages to this connection, and
+ * snapshots to the {@link BulkLink}.
  *
  * <p>Everything except {@link #send} runs on one network thread, so there are no locks:
  *
@@ -39,6 +40,7 @@ final class PeerLink implements Dialer.Events {
     private final Dialer dialer;
     private final BulkLink bulk;
     private final Backoff backoff;
+    private final Consumer<PeerLink> onReady;
     private volatile @Nullable OutgoingConnection ready;
     private final Set<MessageReceiver> informed = Collections.newSetFromMap(new IdentityHashMap<>());
     /** The reason why an existing group has refused the latest attempt. */
@@ -49,7 +51,8 @@ final class PeerLink implements Dialer.Events {
     private long failingSinceNanos;
     private long readySinceNanos;
 
-    PeerLink(Dialer.Target target, TransportContext context) {
+    PeerLink(Dialer.Target target, TransportContext context, Consumer<PeerLink> onReady) {
+        this.onReady = onReady;
         this.peer = target.peer();
         this.target = target;
         this.context = context;
@@ -126,14 +129,15 @@ final class PeerLink implements Dialer.Events {
     public void ready(OutgoingConnection connection) {
         String history =
                 failures == 0 ? "" : " (after " + failures + " failed attempts in " + since(failingSinceNanos) + ")";
+        String name = dialer.succeed();
         failures = 0;
         refusal = Refusal.NONE;
         outages++;
         readySinceNanos = System.nanoTime();
         context.counters().connectionsOpened.increment();
-        context.throttle()
-                .log("ready " + peer, 5, suffix -> LOG.info("connected to {}{}{}", target.name(), history, suffix));
+        context.throttle().log("ready " + peer, 5, suffix -> LOG.info("connected to {}{}{}", name, history, suffix));
         ready = connection;
+        onReady.accept(this);
         informed.clear();
         context.receivers().all().forEach(receiver -> inform(receiver, connection));
     }
@@ -142,7 +146,7 @@ final class PeerLink implements Dialer.Events {
     public void ended(OutgoingConnection connection, String why) {
         if (ready == null) {
             setRefusal(connection.refusalOfGroup());
-            failed(why);
+            dialer.fail(why);
             return;
         }
         ready = null;

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * The connections to all peers: to the members, and to other nodes while they are active, so that they get answers. A
  * node that is no longer a member stays connected for a while, so that the last messages reach it. Thread-safe.
  *
- * <p>The address of a peer comes from the memberships, else from the configuration, else from its latest greeting.
+ * <p>The address of a peer comes from the memberships, else from the configuration, else from its latest greeting. If
+ * it fails, the link tries {@linkplain MemberDirectory#candidatesOf other ones}.
  */
 final class Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
@@ -26,6 +27,10 @@ final class Peers {
     private static final class Peer {
         private final NodeId id;
         private volatile @Nullable PeerLink link;
+
+        /** The link to a new address. It replaces a working link only when it works too. */
+        private @Nullable PeerLink trial;
+
         private volatile boolean member;
 
         /** The time of the last message, or of the removal from the membership. Used only while it is not a member. */
@@ -164,7 +169,10 @@ final class Peers {
         }
         InetSocketAddress known = context.directory().addressOf(peer.id);
         InetSocketAddress address = known == null ? peer.announcedAddress : known;
-        PeerLink previous = peer.link;
+        if (peer.announcedAddress != null) {
+            context.directory().greeted(peer.id, peer.announcedAddress);
+        }
+        PeerLink previous = peer.trial == null ? peer.link : peer.trial;
         if (address == null) {
             if (previous == null && peer.member) {
                 LOG.info(
@@ -183,14 +191,44 @@ final class Peers {
                             "moved " + peer.id,
                             5,
                             suffix -> LOG.info("node {} has moved to {}{}", peer.id, AddressText.of(address), suffix));
-            previous.close();
         }
-        PeerLink link = new PeerLink(new Dialer.Target(peer.id, address, ownAddress), context);
-        peer.link = link;
+        endTrial(peer);
+        PeerLink current = peer.link;
+        if (current != null && current.hasAddress(address) && current.isReady()) {
+            return;
+        }
+        context.directory().moved(peer.id);
+        PeerLink link =
+                new PeerLink(new Dialer.Target(peer.id, address, ownAddress), context, ready -> adopt(peer, ready));
+        peer.trial = link;
+        if (current == null || !current.isReady() || known == null) {
+            adopt(peer, link);
+        }
         link.start();
     }
 
+    /** Replaces the link of a peer by its trial. */
+    private synchronized void adopt(Peer peer, PeerLink link) {
+        if (peer.trial == link) {
+            PeerLink previous = peer.link;
+            peer.trial = null;
+            peer.link = link;
+            if (previous != null) {
+                previous.close();
+            }
+        }
+    }
+
+    private static void endTrial(Peer peer) {
+        PeerLink trial = peer.trial;
+        peer.trial = null;
+        if (trial != null) {
+            trial.close();
+        }
+    }
+
     private void disconnectLater(Peer peer) {
+        endTrial(peer);
         peer.member = false;
         peer.lastActiveNanos = System.nanoTime();
         scheduleDisconnect(peer, context.config().timing().farewellNanos());
@@ -210,6 +248,7 @@ final class Peers {
             return;
         }
         peers.remove(peer.id);
+        endTrial(peer);
         context.counters().peers.remove(peer.id);
         PeerLink link = peer.link;
         if (link != null) {
@@ -228,6 +267,7 @@ final class Peers {
     synchronized void close() {
         closed = true;
         for (Peer peer : peers.values()) {
+            endTrial(peer);
             PeerLink link = peer.link;
             if (link != null) {
                 link.close();

@@ -13,6 +13,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
 import io.jangada.transport.address.AddressText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -117,6 +118,23 @@ class MembersTest {
             assertThat(after.nextMessage()).isEqualTo(heartbeat(N1, N2, 2));
             assertThat(t1.stats().connectionsOpened()).isEqualTo(2);
             assertThat(before.waiting()).isZero();
+        }
+    }
+
+    @Test
+    void anAddressThatWorksIsNotGivenUpForOneThatDoesNot() throws Exception {
+        Recorder at1 = new Recorder();
+        Recorder at2 = new Recorder();
+        try (TcpTransport t1 = alone(N1, at1);
+                TcpTransport t2 = alone(N2, at2)) {
+            t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), N2, at(t2))));
+            assertThat(at1.nextConnected()).isEqualTo(N2);
+            MemberInfo wrong = MemberInfo.at(FreePorts.addresses(1).get(0));
+            t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), N2, wrong)));
+            log.await("cannot connect to node 2 at " + wrong.address());
+            assertThat(at1.nextConnected()).isEqualTo(N2);
+            t1.send(GROUP, heartbeat(N1, N2, 1));
+            assertThat(at2.nextMessage()).isEqualTo(heartbeat(N1, N2, 1));
         }
     }
 

@@ -1,31 +1,44 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.SafeText;
+import io.jangada.api.spi.Transport;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.ReplicaIncarnation;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Merges the memberships of all groups into one for the transport. Most groups have the same members, so the result
  * rarely changes. It has no group identity: a conflict in one group must not close the connections of all. Thread-safe.
  */
 public final class HostMembers {
+    private static final Logger LOG = LoggerFactory.getLogger(HostMembers.class);
+
     private record Member(NodeId node, String address, long incarnation) {}
 
-    private final Consumer<Map<NodeId, MemberInfo>> listener;
+    private final Transport transport;
+    private final Consumer<Set<NodeId>> listener;
     private final Map<GroupId, List<Member>> byGroup = new HashMap<>();
     /** The number of groups with each member, with the newest member last. */
     private final Map<Member, Integer> counts = new LinkedHashMap<>();
 
     private Map<NodeId, MemberInfo> merged = Map.of();
 
-    public HostMembers(Consumer<Map<NodeId, MemberInfo>> listener) {
+    /** The addresses that differ from the merged ones. The transport gets each map as the members of another group. */
+    private List<Map<NodeId, MemberInfo>> others = List.of();
+
+    public HostMembers(Transport transport, Consumer<Set<NodeId>> listener) {
+        this.transport = transport;
         this.listener = listener;
     }
 
@@ -34,7 +47,7 @@ public final class HostMembers {
                 .map(node ->
                         new Member(node, membership.infoOf(node).address(), hostIncarnationOf(membership.infoOf(node))))
                 .toList();
-        members.forEach(member -> counts.merge(member, 1, Integer::sum));
+        members.forEach(member -> add(group, member));
         List<Member> previous = members.isEmpty() ? byGroup.remove(group) : byGroup.put(group, members);
         if (previous != null) {
             previous.forEach(member -> counts.merge(member, -1, Integer::sum));
@@ -48,10 +61,55 @@ public final class HostMembers {
                     MemberInfo.at(member.address().isEmpty() ? known.address() : member.address())
                             .withIncarnation(known.incarnation() == 0 ? member.incarnation() : known.incarnation()));
         }
-        if (!next.equals(merged)) {
+        List<Map<NodeId, MemberInfo>> nextOthers = otherAddresses(next);
+        if (!next.equals(merged) || !nextOthers.equals(others)) {
+            for (int i = 0; i < Math.max(others.size(), nextOthers.size()); i++) {
+                transport.members(
+                        new GroupId(-1L - i),
+                        i < nextOthers.size() ? Membership.ofVoters(nextOthers.get(i)) : Membership.NONE);
+            }
+            others = nextOthers;
             merged = next;
-            listener.accept(next);
+            transport.members(HostHeartbeats.GROUP, Membership.ofVoters(next));
+            listener.accept(next.keySet());
         }
+    }
+
+    private void add(GroupId group, Member member) {
+        String known = merged.getOrDefault(member.node(), MemberInfo.UNKNOWN).address();
+        boolean isNew = counts.merge(member, 1, Integer::sum) == 1;
+        if (isNew && byGroup.size() > (byGroup.containsKey(group) ? 1 : 0) && differs(member.address(), known)) {
+            LOG.warn(
+                    "group {} has the address '{}' for host {}, but another group has '{}'. All groups use the one"
+                            + " that answers. Correct the other one with MembershipStep.Describe",
+                    group,
+                    SafeText.escape(member.address()),
+                    member.node(),
+                    SafeText.escape(known));
+        }
+    }
+
+    private static boolean differs(String address, String other) {
+        return !address.isEmpty() && !other.isEmpty() && !address.equals(other);
+    }
+
+    private List<Map<NodeId, MemberInfo>> otherAddresses(Map<NodeId, MemberInfo> newest) {
+        List<Map<NodeId, MemberInfo>> all = new ArrayList<>();
+        for (Member member : counts.keySet()) {
+            if (differs(
+                    member.address(),
+                    newest.getOrDefault(member.node(), MemberInfo.UNKNOWN).address())) {
+                if (all.stream().allMatch(addresses -> addresses.containsKey(member.node()))) {
+                    all.add(new HashMap<>());
+                }
+                all.stream()
+                        .filter(addresses -> !addresses.containsKey(member.node()))
+                        .findFirst()
+                        .orElseThrow()
+                        .put(member.node(), MemberInfo.at(member.address()));
+            }
+        }
+        return all;
     }
 
     /** The transport compares the incarnations of hosts. Only a first replica shows that of its host. */
