@@ -176,8 +176,11 @@ final class Core {
 
     /** Returns a {@link #settledLeader()} with this incarnation. */
     static Core settledLeaderOfFolder(long incarnation) {
+        return settledLeader(Options.DEFAULT.withIncarnation(incarnation));
+    }
+
+    static Core settledLeader(Options options) {
         Recovered recovered = new Recovered(logOf(new HardState(4, NodeId.NONE), LOG), 0);
-        Options options = Options.DEFAULT.withIncarnation(incarnation);
         return settled(lead(new Core(Membership.ofVoters(ME, A, B), recovered, Limits.DEFAULT, options)));
     }
 

@@ -7,6 +7,8 @@ import static io.jangada.core.Core.ME;
 import static io.jangada.core.Core.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.core.config.Options;
+import io.jangada.core.config.Timing;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.model.NodeId;
@@ -55,6 +57,17 @@ class DelayedTickTest {
         assertThat(delayedTickSendsHeartbeats()).isFalse();
 
         assertThat(delayedTickSendsHeartbeats()).isTrue();
+    }
+
+    /** The heartbeats of hosts keep a leader, but their senders have promised nothing about votes. */
+    @Test
+    void contactsGiveNoLease() {
+        Core leader = Core.settledLeader(Options.DEFAULT.withLeaseReads(true));
+        assertThat(leader.step(new Event.LeaseRead(List.of(1L))).readReady()).hasSize(1);
+        leader.now += Timing.DEFAULT.electionTimeoutMinNanos();
+        leader.raft.contact(A, leader.now);
+        leader.raft.contact(B, leader.now);
+        assertThat(leader.step(new Event.LeaseRead(List.of(2L))).readReady()).isEmpty();
     }
 
     @Test

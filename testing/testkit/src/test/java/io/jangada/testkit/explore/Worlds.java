@@ -199,6 +199,14 @@ public final class Worlds {
                         .allow(1, "lease-read 1")
                         .allow(1, restart(2))
                         .allow(1 + more, TIME_PASSES),
+                // Only the new voters have the joint membership, so the old ones can elect another leader.
+                new World("reads-joint", "3 learners=4")
+                        .after("elect 1", "cut 1-2", "cut 1-3", "change 1 promote 4 + remove 2 + remove 3", "settle")
+                        .after("clock 2 2s", "clock 3 2s", "elect 2")
+                        .terms(2)
+                        .rounds(2 + more)
+                        .allow(1, "propose 2 a")
+                        .allow(1 + more, "read 1"),
                 // The leader removes itself, so that the other node is the only voter.
                 new World("reads-only-voter", "2 lease")
                         .after("clock 3s", "elect 1", "change 1 remove 1", "work 1")
