@@ -7,8 +7,14 @@ import io.jangada.core.model.NodeId;
  *
  * @param round the round of the request; 0 if the request had an older term, which confirms nothing
  * @param lastLogIndex the last entry in the log, durable or not. It only helps the leader to detect lost appends
+ * @param appliedIndex the last entry that the state machine has applied; -1 if it is unknown. The node sets it
  */
-public record HeartbeatResponse(NodeId from, NodeId to, long term, long round, long lastLogIndex) implements Message {
+public record HeartbeatResponse(NodeId from, NodeId to, long term, long round, long lastLogIndex, long appliedIndex)
+        implements Message {
+    /** Creates a response whose applied index is unknown. */
+    public HeartbeatResponse(NodeId from, NodeId to, long term, long round, long lastLogIndex) {
+        this(from, to, term, round, lastLogIndex, -1);
+    }
 
     @Override
     public void accept(MessageHandler handler) {

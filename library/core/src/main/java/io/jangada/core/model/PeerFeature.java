@@ -17,5 +17,7 @@ public enum PeerFeature {
     /** Frames with several messages. */
     BATCHES,
     /** Messages and memberships that name a {@linkplain ReplicaIncarnation returned replica}. */
-    REPLICAS
+    REPLICAS,
+    /** Responses to heartbeats with the applied index of their sender. */
+    APPLIED_INDEX
 }

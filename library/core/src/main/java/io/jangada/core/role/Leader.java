@@ -151,7 +151,10 @@ final class Leader extends ActiveRole {
 
     /** See {@link io.jangada.core.Raft#isSteady}. */
     boolean isSteady(Predicate<NodeId> inContact, long nowNanos) {
-        return !transfer.blocksWork() && !changes.isOpen() && idle.isSteady(progress(nowNanos), inContact);
+        return !transfer.blocksWork()
+                && !changes.isOpen()
+                && !changes.states().needsReports()
+                && idle.isSteady(progress(nowNanos), inContact);
     }
 
     @Override
@@ -163,7 +166,9 @@ final class Leader extends ActiveRole {
             // Without a majority or a working disk, this leader can commit nothing for its clients (thesis §6.2).
             transitions.toFollower(NodeId.NONE);
         } else if (context.now() - heartbeatDeadlineNanos >= 0) {
-            boolean hasNews = !reads.isEmpty() || !replicator.areAllUpToDate();
+            boolean hasNews = !reads.isEmpty()
+                    || !replicator.areAllUpToDate()
+                    || changes.states().needsReports();
             long rest = hasNews ? 0 : rounds.restNanos(context.now());
             // A host that has delayed this tick will also delay the next one, so the round can wait for that.
             long delay = hasNews || !rounds.hasContacts() ? 0 : context.now() - heartbeatDeadlineNanos;
@@ -216,6 +221,7 @@ final class Leader extends ActiveRole {
     @Override
     public void onHeartbeatResponse(HeartbeatResponse message) {
         rounds.answered(message.from(), message.round());
+        changes.states().observe(message);
         replicator.onHeartbeatResponse(message, context.now(), context.out());
         reads.confirm(rounds.confirmedRound());
         beginRoundForReads();
@@ -346,6 +352,8 @@ final class Leader extends ActiveRole {
         if (context.incarnations.connected(event)) {
             replicator.forget(event.peer());
         }
+        // The peer may have restarted, and then restores its state again.
+        changes.states().forget(event.peer()::equals);
         replicator.onPeerConnected(event.peer(), context.now(), context.out());
     }
 

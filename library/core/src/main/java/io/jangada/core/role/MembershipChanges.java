@@ -37,6 +37,7 @@ final class MembershipChanges {
     private final Replicator replicator;
     private final HeartbeatRounds rounds;
     private final SortedMap<NodeId, CatchUp> learners = new TreeMap<>();
+    private final LearnerStates states;
     private final long startNanos;
     private final long startIndex;
 
@@ -44,8 +45,13 @@ final class MembershipChanges {
         this.context = context;
         this.replicator = replicator;
         this.rounds = rounds;
+        this.states = new LearnerStates(context, this::isLive);
         this.startNanos = context.now();
         this.startIndex = context.log.lastIndex();
+    }
+
+    LearnerStates states() {
+        return states;
     }
 
     /** Returns whether a change is open: the latest membership is joint or not committed. */
@@ -125,11 +131,15 @@ final class MembershipChanges {
             return ChangeRefusal.MEMBER_TOO_OLD;
         }
         for (MembershipStep step : change.steps()) {
-            if (step instanceof MembershipStep.Promote && !hasCaughtUp(step.node()) && !hasWholeLog(step.node())) {
+            if (step instanceof MembershipStep.Promote && !isReady(step.node())) {
                 return ChangeRefusal.LEARNER_BEHIND;
             }
         }
         return next.isJoint() && !staysAvailable(next) ? ChangeRefusal.WOULD_LOSE_QUORUM : null;
+    }
+
+    private boolean isReady(NodeId learner) {
+        return (hasCaughtUp(learner) || hasWholeLog(learner)) && states.hasState(learner);
     }
 
     private boolean hasCaughtUp(NodeId learner) {
@@ -204,6 +214,7 @@ final class MembershipChanges {
     /** Discards the measurement of the earlier replica, and warns if the later one cannot become the member. */
     void replicaReplaced(NodeId node) {
         learners.remove(node);
+        states.forget(node::equals);
         Membership current = context.membership();
         NodeId tooOld = context.replicas.tooOldIn(current);
         if (current.isVoter(node)) {
@@ -227,7 +238,9 @@ final class MembershipChanges {
      * without heartbeats would count as a slow round.
      */
     boolean pause() {
-        if (isOpen() || !withIncarnations(context.membership()).equals(context.membership())) {
+        if (isOpen()
+                || states.needsReports()
+                || !withIncarnations(context.membership()).equals(context.membership())) {
             return false;
         }
         learners.clear();
@@ -240,7 +253,9 @@ final class MembershipChanges {
         for (NodeId learner : current.promotions().keySet()) {
             CatchUp catchUp = learners.get(learner);
             if (hasCaughtUp(learner)) {
-                ready.add(learner);
+                if (states.hasState(learner)) {
+                    ready.add(learner);
+                }
             } else if (catchUp != null
                     && catchUp.slowRounds() >= context.config.options().promotionRounds()) {
                 tooSlow.add(learner);
@@ -294,6 +309,7 @@ final class MembershipChanges {
             return false;
         }
         context.append(entry);
+        states.forget(node -> !next.isLearner(node));
         replicator.membershipChanged(context.memberships.latest(), context.now());
         replicator.sendToAll(context.now(), context.out());
         return true;

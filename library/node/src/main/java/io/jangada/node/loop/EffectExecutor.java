@@ -6,6 +6,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
+import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
@@ -71,11 +72,25 @@ public final class EffectExecutor<R> {
 
     /** Passes a message to the transport. The protocol tolerates duplicates. */
     void send(Message message) {
-        transmit(raft.address(message));
+        transmit(complete(message));
     }
 
     private void transmit(Message message) {
         transport.send(group, Extensions.formFor(transport, message));
+    }
+
+    /** Adds the replicas to a message, and the applied index, which the core does not know. */
+    private Message complete(Message message) {
+        return raft.address(
+                message instanceof HeartbeatResponse plain
+                        ? new HeartbeatResponse(
+                                plain.from(),
+                                plain.to(),
+                                plain.term(),
+                                plain.round(),
+                                plain.lastLogIndex(),
+                                applier.appliedIndex())
+                        : message);
     }
 
     /**
@@ -96,7 +111,7 @@ public final class EffectExecutor<R> {
         }
         for (var promise : effects.promises()) {
             // The receiver is the replica that has asked, even if another one replaces it before the write ends.
-            deferred.add(new Effects.Promise(raft.address(promise.message()), promise.afterSequence()));
+            deferred.add(new Effects.Promise(complete(promise.message()), promise.afterSequence()));
         }
         for (var position : effects.appended()) {
             requests.proposals().appended(position, passedToApplier);

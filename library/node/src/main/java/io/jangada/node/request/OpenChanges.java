@@ -32,6 +32,7 @@ public final class OpenChanges {
     private final Map<Long, GroupOperation.Change> open = new LinkedHashMap<>();
     private final boolean holdUntilLeader;
     private long retryNanos;
+    private long reportNanos;
     private long answerNanos;
 
     OpenChanges(NodeConfig config) {
@@ -41,6 +42,7 @@ public final class OpenChanges {
 
     void configure(NodeConfig config) {
         retryNanos = config.raft().timing().electionTimeoutMinNanos();
+        reportNanos = 3 * config.raft().timing().heartbeatIntervalNanos();
         answerNanos = TimeUnit.NANOSECONDS.convert(config.requestTimeout());
     }
 
@@ -145,7 +147,8 @@ public final class OpenChanges {
         ChangeRefusal reason = refused.reason();
         if (reason == ChangeRefusal.NO_COMMIT_IN_TERM
                 || reason == ChangeRefusal.TRANSFER_OPEN
-                || reason == ChangeRefusal.NO_QUORUM) {
+                || reason == ChangeRefusal.NO_QUORUM
+                || (reason == ChangeRefusal.LEARNER_BEHIND && change.temporaryRefusal != reason)) {
             change.temporaryRefusal = reason;
             change.held(nowNanos);
         } else {
@@ -195,7 +198,7 @@ public final class OpenChanges {
                 if (late) {
                     ChangeRefusal reason = change.temporaryRefusal;
                     fail(change, reason == null ? RequestErrors.noLeader(status) : new ChangeRefusedException(reason));
-                } else if (!leader.isNone() && nowNanos - change.changedAtNanos >= retryNanos) {
+                } else if (!leader.isNone() && nowNanos - change.changedAtNanos >= pauseOf(change)) {
                     again.add(change);
                 }
             } else if (late) {
@@ -209,6 +212,11 @@ public final class OpenChanges {
             }
         }
         return again;
+    }
+
+    /** A refused promotion is repeated once, because only the next heartbeats show that a learner has the state. */
+    private long pauseOf(GroupOperation.Change change) {
+        return change.temporaryRefusal == ChangeRefusal.LEARNER_BEHIND ? reportNanos : retryNanos;
     }
 
     private void fail(GroupOperation.Change change, RaftException why) {

@@ -44,6 +44,7 @@ public record Announcement(Set<PeerFeature> features, boolean extensible, Map<Gr
             case RESTORES -> "restores";
             case BATCHES -> "batches";
             case REPLICAS -> "replicas";
+            case APPLIED_INDEX -> "applied";
         };
     }
 

@@ -165,7 +165,14 @@ public final class FrameDecoder {
             case APPEND_REQUEST -> appendRequest(term, body);
             case APPEND_RESPONSE -> appendResponse(term, body);
             case HEARTBEAT_REQUEST -> new HeartbeatRequest(from, to, term, body.getLong(), index(body));
-            case HEARTBEAT_RESPONSE -> new HeartbeatResponse(from, to, term, body.getLong(), index(body));
+            case HEARTBEAT_RESPONSE ->
+                new HeartbeatResponse(
+                        from,
+                        to,
+                        term,
+                        body.getLong(),
+                        index(body),
+                        body.remaining() < Long.BYTES ? -1 : body.getLong());
             case READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, term, body.getLong());
             case READ_INDEX_RESPONSE -> new ReadIndexResponse(from, to, term, body.getLong(), flag(body), index(body));
             case FORWARD_REQUEST -> new ForwardRequest(from, to, term, body.getLong(), bytes("command", body, 0));

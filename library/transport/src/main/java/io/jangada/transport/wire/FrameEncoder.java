@@ -41,6 +41,7 @@ import java.util.Map;
 public final class FrameEncoder implements MessageHandler {
     private final ByteBuffer target;
     private byte[] membership = {};
+    private boolean extensible;
 
     public FrameEncoder(ByteBuffer target) {
         this.target = target;
@@ -101,6 +102,7 @@ public final class FrameEncoder implements MessageHandler {
     private void putBody(OutgoingFrame frame) {
         int start = target.position();
         membership = frame.membership();
+        extensible = frame.isExtensible();
         Message message = ReplicaMessage.unwrap(frame.message());
         if (message instanceof ExtensionMessage extension) {
             putExtension(extension);
@@ -203,6 +205,9 @@ public final class FrameEncoder implements MessageHandler {
     public void onHeartbeatResponse(HeartbeatResponse message) {
         target.putLong(message.round());
         target.putLong(message.lastLogIndex());
+        if (extensible) {
+            target.putLong(message.appliedIndex());
+        }
     }
 
     @Override

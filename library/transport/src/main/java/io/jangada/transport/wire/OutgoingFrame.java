@@ -207,7 +207,7 @@ public final class OutgoingFrame implements MessageHandler {
 
     @Override
     public void onHeartbeatResponse(HeartbeatResponse message) {
-        is(MessageType.HEARTBEAT_RESPONSE, 0);
+        is(MessageType.HEARTBEAT_RESPONSE, extensible ? Long.BYTES : 0);
     }
 
     @Override

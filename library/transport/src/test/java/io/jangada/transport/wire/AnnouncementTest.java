@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.GroupId;
 import io.jangada.core.model.PeerFeature;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class AnnouncementTest {
 
     @Test
     void thisVersionAnnouncesAllFeatures() {
-        String text = "groups witnesses restores batches replicas extensible 1=7f 1a=ffffffffffffffff";
+        String text = "groups witnesses restores batches replicas applied extensible 1=7f 1a=ffffffffffffffff";
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
         assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
@@ -25,13 +26,14 @@ class AnnouncementTest {
         assertThat(Announcement.ofText("groups witnesses 1=7f 1a=ffffffffffffffff"))
                 .isEqualTo(new Announcement(Set.of(PeerFeature.GROUP_IDENTITY, PeerFeature.WITNESSES), false, GROUPS));
         assertThat(Announcement.ofText("groups witnesses restores batches replicas 1=7f 1a=ffffffffffffffff"))
-                .isEqualTo(new Announcement(Set.of(PeerFeature.values()), false, GROUPS));
+                .isEqualTo(new Announcement(
+                        EnumSet.range(PeerFeature.GROUP_IDENTITY, PeerFeature.REPLICAS), false, GROUPS));
     }
 
     @Test
     void theWordsOfLaterVersionsAreIgnored() {
         assertThat(Announcement.ofText(
-                        "groups witnesses restores batches replicas extensible later 1=7f 1a=ffffffffffffffff"))
+                        "groups witnesses restores batches replicas applied extensible later 1=7f 1a=ffffffffffffffff"))
                 .isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
 }

@@ -9,6 +9,7 @@ import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.GroupRow;
+import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.RemovalQuery;
@@ -93,6 +94,18 @@ class ExtensibleFrameTest {
 
             assertThat(decode(batch(22, unknown, longer, unknown, longer))).containsExactly(message, message);
         }
+    }
+
+    @Test
+    void onlyAnExtensibleFrameHasTheAppliedIndex() throws Exception {
+        Message response = new HeartbeatResponse(A, B, 3, 1, 9, 7);
+        Message withoutIndex = new HeartbeatResponse(A, B, 3, 1, 9);
+        String base = "0000000000000001 0000000000000009";
+
+        assertThat(encode(response)).isEqualTo(batch(22, part(8, 3, hex(base + "0000000000000007"))));
+        assertThat(decode(encode(response))).containsExactly(response);
+        assertThat(decode(batch(22, part(8, 3, hex(base))))).containsExactly(withoutIndex);
+        assertThat(decode(Frames.encode(GroupId.FIRST, response))).containsExactly(withoutIndex);
     }
 
     @Test
