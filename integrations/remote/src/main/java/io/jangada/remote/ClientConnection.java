@@ -22,7 +22,7 @@ final class ClientConnection extends Connection {
     private final ClientContext client;
     private final ServerLink endpoint;
     private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
-    private final int version;
+    private final FrameBody.Hello hello;
     private long lastRequest;
     private @Nullable GroupId selected;
     private FrameBody.@Nullable Welcome welcome;
@@ -33,14 +33,16 @@ final class ClientConnection extends Connection {
         super(channel, client.network());
         this.client = client;
         this.endpoint = endpoint;
-        this.version = client.forHosts() ? FrameType.HOST_VERSION : FrameType.GROUP_VERSION;
+        this.hello = client.forHosts()
+                ? new FrameBody.Hello(FrameType.HOST_VERSION, FrameType.IDENTITY_VERSION, client.group())
+                : new FrameBody.Hello(FrameType.GROUP_VERSION, FrameType.GROUP_VERSION, client.group());
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         setIdleTimeout(RemoteLimits.DEFAULT.idleTimeout());
         sendPreface();
-        send(0, new FrameBody.Hello(version, version, client.group()));
+        send(0, hello);
     }
 
     /** Sends a request once, and passes exactly one reply or failure to the consumer. */
@@ -113,7 +115,7 @@ final class ClientConnection extends Connection {
     @Override
     void handle(long request, FrameBody message) throws ProtocolException {
         if (message instanceof FrameBody.Welcome accepted) {
-            if (accepted.version() != version) {
+            if (accepted.version() < hello.lowestVersion() || accepted.version() > hello.highestVersion()) {
                 throw new ProtocolException("it chose the unknown protocol version " + accepted.version());
             }
             welcome = accepted;

@@ -90,7 +90,10 @@ final class GroupService {
                 && status.rejectedBy().isNone();
         RaftStatus raft = status.raft();
         FrameBody.View next = new FrameBody.View(
-                raft.term(), serves ? raft.leader() : NodeId.NONE, addressesOf(raft.currentMembership()));
+                raft.term(),
+                serves ? raft.leader() : NodeId.NONE,
+                addressesOf(raft.currentMembership()),
+                raft.currentMembership().identity());
         synchronized (this) {
             if (status.health() == NodeStatus.Health.CLOSED) {
                 closed = true;

@@ -35,6 +35,9 @@ final class Router {
     /** The view with the highest term among those that name a leader. */
     private volatile FrameBody.View newest = FrameBody.View.EMPTY;
 
+    /** The identity that most servers report. A host with another one runs an unrelated group with the same id. */
+    private long identity;
+
     /** The number of searches since the view of the group has changed. */
     private int searches;
 
@@ -78,7 +81,7 @@ final class Router {
         long bestRank = Long.MAX_VALUE;
         for (Route each : routes) {
             long rank = Math.max(0, each.avoidedUntilNanos - now) + (anyMember ? 0 : distanceToLeader(each));
-            if (rank < bestRank) {
+            if (rank < bestRank && isOfGroup(each)) {
                 best = each;
                 bestRank = rank;
             }
@@ -159,8 +162,14 @@ final class Router {
     }
 
     private void changed() {
+        for (Route each : routes) {
+            if (routesWith(each.view.identity()) > routesWith(identity)) {
+                identity = each.view.identity();
+            }
+        }
         FrameBody.View previous = newest;
         newest = routes.stream()
+                .filter(this::isOfGroup)
                 .map(each -> each.view)
                 .filter(view -> !view.leader().isNone())
                 .max(Comparator.comparingLong(FrameBody.View::term))
@@ -181,6 +190,16 @@ final class Router {
                 each.link.abandonRequests(group, "No reply before node " + newest.leader() + " became the leader");
             }
         }
+    }
+
+    private long routesWith(long reported) {
+        return routes.stream()
+                .filter(each -> reported != 0 && each.view.identity() == reported)
+                .count();
+    }
+
+    private boolean isOfGroup(Route route) {
+        return route.view.identity() == identity || route.view.identity() == 0;
     }
 
     private void advertise(Set<String> next) {

@@ -63,9 +63,9 @@ final class ServerConnection extends Connection {
                 switch (type) {
                     case HELLO -> version == 0;
                     case PING -> version != 0;
-                    case SELECT, WATCH -> version == FrameType.HOST_VERSION;
+                    case SELECT, WATCH -> version >= FrameType.HOST_VERSION;
                     case COMMAND -> version == FrameType.GROUP_VERSION;
-                    case GROUP_COMMAND -> version == FrameType.HOST_VERSION && selected != null;
+                    case GROUP_COMMAND -> version >= FrameType.HOST_VERSION && selected != null;
                     case QUERY -> selected != null;
                     case WELCOME, REFUSAL, VIEW, RESULT, SESSION, FAILURE, GROUP_VIEW, GROUP_LEFT, GROUP_SESSION ->
                         false;
@@ -120,7 +120,7 @@ final class ServerConnection extends Connection {
     }
 
     private void greet(FrameBody.Hello hello) {
-        int highest = server.forHost ? FrameType.HOST_VERSION : FrameType.GROUP_VERSION;
+        int highest = server.forHost ? FrameType.IDENTITY_VERSION : FrameType.GROUP_VERSION;
         GroupId named = server.groupNamed(hello.group());
         if (hello.lowestVersion() > highest || hello.highestVersion() < FrameType.GROUP_VERSION) {
             refuse("the server speaks at most version " + highest + " of the protocol, and the client "
@@ -136,7 +136,7 @@ final class ServerConnection extends Connection {
             refuse("the server runs the groups of a host, and the client names none of them. Use connectToHosts, or add"
                     + " the id of a group to the name, as in \"" + server.group + ".7\"");
         } else {
-            welcome(FrameType.HOST_VERSION, NodeId.NONE);
+            welcome(Math.min(highest, hello.highestVersion()), NodeId.NONE);
         }
     }
 
@@ -222,7 +222,7 @@ final class ServerConnection extends Connection {
         if (sendView(group)) {
             return;
         }
-        if (version == FrameType.HOST_VERSION) {
+        if (version >= FrameType.HOST_VERSION) {
             send(0, new FrameBody.GroupLeft(group));
         } else {
             end(null);
@@ -237,7 +237,10 @@ final class ServerConnection extends Connection {
             return false;
         }
         watches = true;
-        send(0, version == FrameType.HOST_VERSION ? new FrameBody.GroupView(group, service.self, view) : view);
+        FrameBody.View known = version >= FrameType.IDENTITY_VERSION
+                ? view
+                : new FrameBody.View(view.term(), view.leader(), view.addresses());
+        send(0, version >= FrameType.HOST_VERSION ? new FrameBody.GroupView(group, service.self, known) : known);
         return true;
     }
 

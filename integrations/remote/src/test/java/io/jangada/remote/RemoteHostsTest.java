@@ -189,6 +189,27 @@ class RemoteHostsTest {
     }
 
     @Test
+    void anUnrelatedGroupWithTheSameIdGetsNoRequestWhileTheGroupRuns() throws Exception {
+        RemoteServer mistaken = host();
+        RemoteServer right = host();
+        Replica replica = serve(right, SEVEN, "right");
+        RemoteClient<String> client = clientOfSeven(mistaken, right);
+        client.propose(bytes("a")).join();
+        ServedGroup founded = group.own(new ServedGroup(1));
+        mistaken.serve(SEVEN, founded.cluster.leader().raft(), ResultCodec.TEXT, query -> bytes("wrong"));
+
+        // Failures make the client look for other hosts of the group.
+        replica.gate = CompletableFuture.failedFuture(new IllegalStateException("busy"));
+        CompletableFuture<byte[]> answer = client.read(bytes(""));
+        while (!answer.isDone() && replica.arrivedReads.availablePermits() < 5) {
+            Thread.sleep(5);
+        }
+        replica.gate = CompletableFuture.completedFuture(true);
+        assertThat(answer.join()).isEqualTo(bytes("right"));
+        assertThat(client.propose(bytes("b")).join()).isEqualTo("2");
+    }
+
+    @Test
     void aReplicaWithoutTheIdentityOfItsGroupRejectsCommandsAndKeepsTheSession() throws Exception {
         RemoteServer host = host();
         Replica replica = serve(host, SEVEN, "");
@@ -306,7 +327,10 @@ class RemoteHostsTest {
         assertThat(group.own(new RawClient(group.serve(1))).greet().ask(new FrameBody.Select(SEVEN)))
                 .isNull();
         RawClient client = group.own(new RawClient(host().address()));
-        assertThat(client.ask(new FrameBody.Hello(1, 9, "default"))).asString().contains("version=2");
+        assertThat(client.ask(new FrameBody.Hello(1, 9, "default"))).asString().contains("version=3");
+        assertThat(group.own(new RawClient(host().address())).ask(new FrameBody.Hello(2, 2, "default")))
+                .asString()
+                .contains("version=2");
         assertThat(client.ask(new FrameBody.Query(ReadLevel.LOCAL, new Payload(bytes("")))))
                 .isNull();
     }

@@ -27,12 +27,20 @@ public sealed interface FrameBody {
     /** Refuses a client. */
     record Refusal(String reason) implements FrameBody {}
 
-    /** The leader and the addresses of the servers, as one member knows them. */
-    record View(long term, NodeId leader, List<String> addresses) implements FrameBody {
+    /**
+     * The leader and the addresses of the servers, as one member knows them.
+     *
+     * @param identity the identity of the group, or 0 if it is unknown
+     */
+    record View(long term, NodeId leader, List<String> addresses, long identity) implements FrameBody {
         /** The limit for the addresses in a view, and for those that a client uses. */
         public static final int MAX_ADDRESSES = 64;
 
         public static final View EMPTY = new View(0, NodeId.NONE, List.of());
+
+        public View(long term, NodeId leader, List<String> addresses) {
+            this(term, leader, addresses, 0);
+        }
     }
 
     /** Names the group of the following requests. */

@@ -4,8 +4,8 @@ import io.jangada.session.SessionCommand;
 import java.net.ProtocolException;
 
 /**
- * The frames of the client protocol. A connection has version 1 if it is for one group, and version 2 if it is for all
- * groups of a host. The greeting selects the version.
+ * The frames of the client protocol. A connection has version 1 if it is for one group, and version 2 or 3 if it is for
+ * all groups of a host. The greeting selects the version.
  *
  * <p>Each side first sends the 4 bytes "JGRC", then frames: type (1 byte), request number (8; 0 outside of requests),
  * length of the body (4), body. Numbers are big endian. A text is its length (2) and UTF-8. The client waits for
@@ -39,7 +39,10 @@ public enum FrameType {
     SELECT(11),
     /** The client asks for the views of a group (8). A host that does not run the group ignores it. */
     WATCH(12),
-    /** Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. */
+    /**
+     * Follows a watch and each change: group (8), its node on this host (8), then the body of a {@link #VIEW}. In
+     * version 3, the identity of the group (8) follows if it has one.
+     */
     GROUP_VIEW(13),
     /** A watched group (8) has stopped on this host. This ends the watch. */
     GROUP_LEFT(14),
@@ -56,6 +59,9 @@ public enum FrameType {
 
     /** The version of a connection for all groups of a host. */
     public static final int HOST_VERSION = 2;
+
+    /** The same with the identities of the groups in their views. */
+    public static final int IDENTITY_VERSION = 3;
 
     static final int MAGIC = 0x4a475243;
     static final int HEADER_BYTES = 13;

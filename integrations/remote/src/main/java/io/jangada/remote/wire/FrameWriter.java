@@ -65,6 +65,9 @@ public final class FrameWriter {
             return FrameType.VIEW;
         } else if (message instanceof FrameBody.GroupView view) {
             view(out.writeLong(view.group().value()).writeLong(view.node().value()), view.view());
+            if (view.view().identity() != 0) {
+                out.writeLong(view.view().identity());
+            }
             return FrameType.GROUP_VIEW;
         } else if (message instanceof FrameBody.Watch watch) {
             out.writeLong(watch.group().value());
