@@ -44,6 +44,11 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class Session<R> implements AutoCloseable {
+    /** The parts of a first sequence number. The time repeats after 199 days. */
+    private static final int TIME_BITS = 34;
+
+    private static final int RANDOM_BITS = 28;
+
     /** Two consecutive keep-alives can be lost before the session expires. */
     private static final int KEEP_ALIVES_PER_TIME_TO_LIVE = 3;
 
@@ -76,14 +81,15 @@ public final class Session<R> implements AutoCloseable {
     }
 
     /**
-     * Returns a random start for the sequence numbers. An id is a log index, so after a restore two clients can have
-     * the same one. With equal sequence numbers, one would get the result of the other. With distant ones, the higher
-     * numbers acknowledge the lower ones, whose client gets {@link SessionReply.Stale}.
+     * Returns a start for the sequence numbers that is lower for a later session. An id is a log index, so after a
+     * restore two clients can have the same one. With equal sequence numbers, one would get the result of the other.
+     * With distant ones, the higher numbers acknowledge the lower ones, whose client gets {@link SessionReply.Stale}.
      */
     private static long firstSequence(SessionClock clock) {
         // The seed comes from the clock, so that a simulation repeats.
         long seed = new SplittableRandom(clock.epochMillis()).nextLong() + clock.nanoTime();
-        return new SplittableRandom(seed).nextLong(1, Long.MAX_VALUE / 2);
+        long age = -clock.epochMillis() & ((1L << TIME_BITS) - 1);
+        return (age << RANDOM_BITS) + new SplittableRandom(seed).nextLong(1, 1L << RANDOM_BITS);
     }
 
     /**

@@ -15,8 +15,9 @@ final class ForeignSessionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void oneClientContinuesAndNoneGetsTheResultOfTheOther(int millisBetween) {
+    void theLaterClientLosesItsSessionAndGetsNoResultOfTheOther(int millisBetween) {
         VirtualClock clock = new VirtualClock();
+        clock.advance(Duration.ofMillis(1));
         FakeGroup backup = new FakeGroup(SessionLimits.DEFAULT);
         Session<String> owner =
                 Session.open(backup, SessionOptions.DEFAULT, clock).join();
@@ -36,7 +37,8 @@ final class ForeignSessionTest {
         assertThat(results.stream()
                         .map(result -> result.exceptionally(e -> e.getClass().getName())
                                 .join()))
-                .containsExactlyInAnyOrder("new#2", SessionExpiredException.class.getName());
-        assertThat(stranger.isOver()).isNotEqualTo(owner.isOver());
+                .containsExactly(SessionExpiredException.class.getName(), "new#2");
+        assertThat(stranger.isOver()).isTrue();
+        assertThat(owner.isOver()).isFalse();
     }
 }
