@@ -189,7 +189,7 @@ final class Leader extends ActiveRole {
         }
         maintenanceDeadlineNanos = context.now() + intervalNanos;
         changes.onHeartbeat(acceptsWork() && !proposals.isReserved());
-        transfer.onHeartbeat(changes.isOpen() || proposals.isReserved());
+        transfer.onHeartbeat(changes.isOpen() || proposals.isReserved(), changes.states());
         witnesses.onHeartbeat();
         LogCompaction.compact(context.log, context.writes, keptAfter());
     }

@@ -199,16 +199,19 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Returns a live voter with a complete log and a higher priority than this node, or {@link NodeId#NONE}. Soon after
-     * an election the result is always {@code NONE}, so that a target that cannot win causes elections only rarely.
+     * Returns a live voter with a complete log, the state and a higher priority than this node, or {@link NodeId#NONE}.
+     * Soon after an election the result is always {@code NONE}, so that a target that cannot win causes elections only
+     * rarely.
      */
-    private NodeId preferredLeader() {
+    private NodeId preferredLeader(MemberStates states) {
         if (context.now() - startNanos < waitTimeouts * context.config.timing().electionTimeoutMaxNanos()) {
             return NodeId.NONE;
         }
         // If any such voter exists, the best one has a complete log too.
         NodeId best = best();
-        return isComplete(best) && priorityOf(best) > priorityOf(context.self()) ? best : NodeId.NONE;
+        return isComplete(best) && priorityOf(best) > priorityOf(context.self()) && states.hasState(best)
+                ? best
+                : NodeId.NONE;
     }
 
     private int priorityOf(NodeId node) {
@@ -244,7 +247,7 @@ final class LeadershipTransfer {
      * Called once per heartbeat interval. Repeats the request of an open transfer, or ends it after its timeout. Starts
      * a transfer if this leader needs one.
      */
-    void onHeartbeat(boolean isChangeOpen) {
+    void onHeartbeat(boolean isChangeOpen, MemberStates states) {
         if (leaving == Leaving.IF_POSSIBLE && context.now() - leaveDeadlineNanos >= 0) {
             // The majority has no other possible leader, and the group must not stop for that.
             leaving = Leaving.NO;
@@ -261,7 +264,7 @@ final class LeadershipTransfer {
         if (isOpen()) {
             return;
         }
-        NodeId preferred = leaving != Leaving.NO || isChangeOpen ? NodeId.NONE : preferredLeader();
+        NodeId preferred = leaving != Leaving.NO || isChangeOpen ? NodeId.NONE : preferredLeader(states);
         if (leaving != Leaving.NO || !preferred.isNone()) {
             begin(preferred);
         }

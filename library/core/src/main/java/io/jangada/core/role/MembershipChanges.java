@@ -37,7 +37,7 @@ final class MembershipChanges {
     private final Replicator replicator;
     private final HeartbeatRounds rounds;
     private final SortedMap<NodeId, CatchUp> learners = new TreeMap<>();
-    private final LearnerStates states;
+    private final MemberStates states;
     private final long startNanos;
     private final long startIndex;
 
@@ -45,12 +45,12 @@ final class MembershipChanges {
         this.context = context;
         this.replicator = replicator;
         this.rounds = rounds;
-        this.states = new LearnerStates(context, this::isLive);
+        this.states = new MemberStates(context, this::isLive);
         this.startNanos = context.now();
         this.startIndex = context.log.lastIndex();
     }
 
-    LearnerStates states() {
+    MemberStates states() {
         return states;
     }
 

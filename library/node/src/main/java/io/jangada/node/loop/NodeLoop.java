@@ -65,6 +65,7 @@ public final class NodeLoop<R> implements Worker {
     private final RequestSubmitter<R> submitter;
     private final NodeConfig initialConfig;
     private final TimeEntries times;
+    private final BlockedLeader blocked;
     private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
@@ -97,6 +98,7 @@ public final class NodeLoop<R> implements Worker {
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
         this.initialConfig = config;
         this.times = new TimeEntries(applier, clock);
+        this.blocked = new BlockedLeader(config.raft().timing().electionTimeoutMaxNanos());
     }
 
     private NodeStatus statusOf(Health health) {
@@ -204,6 +206,10 @@ public final class NodeLoop<R> implements Worker {
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
+        Event probe = blocked.check(raftStatus, applier.appliedIndex(), nowNanos);
+        if (probe != null) {
+            step(probe);
+        }
         Event time = times.dueEntry(raftStatus, nowNanos);
         if (time != null) {
             step(time);
@@ -253,6 +259,7 @@ public final class NodeLoop<R> implements Worker {
     private void configure(NodeConfig config) {
         requests.configure(config);
         reports.setTiming(config.raft().timing());
+        blocked.setTimeoutNanos(config.raft().timing().electionTimeoutMaxNanos());
         step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
         // After the step, so that a snapshot of the new policy is compacted with the new limits.
         applier.setSnapshotPolicy(config.snapshots());
@@ -290,6 +297,10 @@ public final class NodeLoop<R> implements Worker {
             Message content = ReplicaMessage.unwrap(message);
             meter.messageHandled(content, nowNanos);
             reports.received(content, raftStatus, nowNanos);
+            Event transfer = blocked.received(content, raftStatus);
+            if (transfer != null) {
+                step(transfer);
+            }
         }
     }
 

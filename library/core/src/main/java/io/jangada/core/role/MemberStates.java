@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Decides whether the state machines of learners have the state of the group. The log alone does not show that: a
- * restore can take long or fail, and such a node must not replace a voter that works.
+ * Decides whether the state machines of learners, and of voters with a higher priority, have the state of the group.
+ * The log alone does not show that: a restore can take long or fail, and a call can block. Such a node must not replace
+ * a voter or a leader that works.
  */
-final class LearnerStates {
+final class MemberStates {
     /**
-     * The latest report of a learner.
+     * The latest report of a member.
      *
      * @param due the index that it must have applied: the commit index at its first report, and later that of one to
      *     two election timeouts ago
@@ -31,14 +32,14 @@ final class LearnerStates {
     private final long startIndex;
     private final Map<NodeId, Report> reports = new TreeMap<>();
 
-    LearnerStates(Context context, Predicate<NodeId> isLive) {
+    MemberStates(Context context, Predicate<NodeId> isLive) {
         this.context = context;
         this.isLive = isLive;
         this.startIndex = context.log.lastIndex();
     }
 
     void observe(HeartbeatResponse response) {
-        if (!isReportingLearner(response.from())) {
+        if (!mustReport(response.from())) {
             return;
         }
         // The commit index of a new leader can be outdated.
@@ -54,22 +55,27 @@ final class LearnerStates {
                         : new Report(applied, last.due(), last.nextDue(), last.sampledAtNanos()));
     }
 
-    private boolean isReportingLearner(NodeId node) {
-        return context.membership().isLearner(node) && context.features().has(node, PeerFeature.APPLIED_INDEX);
+    private boolean mustReport(NodeId node) {
+        return context.features().has(node, PeerFeature.APPLIED_INDEX)
+                && (context.membership().isLearner(node)
+                        || context.priorityOf(node) > context.priorityOf(context.self()));
     }
 
-    /** Returns whether a learner has the state. A node before release 0.4.0 reports nothing, and always passes. */
-    boolean hasState(NodeId learner) {
-        Report report = reports.get(learner);
-        return !isReportingLearner(learner) || (report != null && report.reaches(report.due()) && isLive.test(learner));
+    /** Returns whether a member has the state. A node before release 0.4.0 reports nothing, and always passes. */
+    boolean hasState(NodeId member) {
+        Report report = reports.get(member);
+        return !mustReport(member) || (report != null && report.reaches(report.due()) && isLive.test(member));
     }
 
-    /** Returns whether heartbeats are necessary, because a live learner has not reported all committed entries. */
+    /**
+     * Returns whether heartbeats are necessary, because such a member is live and has not reported all committed
+     * entries.
+     */
     boolean needsReports() {
-        for (NodeId learner : context.membership().learners()) {
-            Report report = reports.get(learner);
-            if (isReportingLearner(learner)
-                    && isLive.test(learner)
+        for (NodeId member : context.others()) {
+            Report report = reports.get(member);
+            if (mustReport(member)
+                    && isLive.test(member)
                     && (report == null || !report.reaches(context.log.commitIndex()))) {
                 return true;
             }
