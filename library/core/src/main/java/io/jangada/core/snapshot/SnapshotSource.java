@@ -44,7 +44,8 @@ public final class SnapshotSource {
      *
      * <p>It must if the entry has been compacted. It also does if the snapshot is cheaper: the entries that it replaces
      * weigh more, by their recent average, than the snapshot and a full window of appends together. So a follower that
-     * lags by less than a window never has to restore its state.
+     * lags by less than a window never has to restore its state. A follower without entries always gets it: the state
+     * can contain data from before the first entry.
      *
      * @param excludedIndex the newest snapshot that is not offered while the log still has the entries, or 0
      */
@@ -55,6 +56,9 @@ public final class SnapshotSource {
         SnapshotMeta newest = log.snapshot();
         if (newest == null || log.isOfWitness() || newest.index() < nextIndex || newest.index() <= excludedIndex) {
             return false;
+        }
+        if (nextIndex == 1) {
+            return true;
         }
         long average = log.averageWeight();
         long replaced = newest.index() - nextIndex + 1;

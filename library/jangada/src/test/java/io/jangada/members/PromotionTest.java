@@ -1,8 +1,9 @@
-package io.jangada;
+package io.jangada.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.jangada.Jangada;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.error.ChangeRefusedException;
@@ -20,6 +21,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,7 +55,7 @@ class PromotionTest {
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void aPromotionWaitsForTheStateMachine(boolean fromSnapshot, boolean automatic) throws IOException {
         MemberInfo info = MemberInfo.at(addresses.get(1));
-        try (RaftNode<String> leader = node(1, new Lines()).start();
+        try (RaftNode<String> leader = node(1, new Count()).start();
                 RaftNode<String> learner = node(2, new Blocked()).join().start()) {
             leader.propose(new byte[1]).join();
             if (fromSnapshot) {
@@ -83,6 +85,22 @@ class PromotionTest {
             }
         } finally {
             mayContinue.complete(true);
+        }
+    }
+
+    @Test
+    void aNewMemberGetsStateFromBeforeTheFirstCommandWithTheSnapshot() throws IOException {
+        Count seeded = new Count();
+        seeded.value = 1_000;
+        try (RaftNode<String> leader =
+                        node(1, seeded).snapshotLimits(SnapshotLimits.DEFAULT).start();
+                RaftNode<String> learner = node(2, new Count()).join().start()) {
+            leader.propose(new byte[1]).join();
+            leader.takeSnapshot().join();
+            change(leader, new MembershipStep.AddVoter(SECOND, MemberInfo.at(addresses.get(1))))
+                    .join();
+            learner.readBarrier().join();
+            assertThat(learner.propose(new byte[1]).join()).isEqualTo("1002");
         }
     }
 
