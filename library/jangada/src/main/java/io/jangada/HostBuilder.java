@@ -196,6 +196,8 @@ public final class HostBuilder {
                 tcp.limitQueues(memory / 4);
                 shared.reserveMemory(memory / 4, tcp::queuedBytes);
             }
+            shared.referTo(catalog::lastMembersOf);
+            log.onOverBudget(shared::shrinkLog);
             shared.writeWith(log::runExclusively);
             log.onRemoval(shared.reclaimWith(log::reclaim));
             return new RaftHost(

@@ -7,12 +7,17 @@ import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SpaceLevel;
+import io.jangada.node.WorkerPool;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogInspection;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.NodeFolder;
 import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.ForwardingDisk;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,6 +127,37 @@ class HostLogTest {
             }
             Lines lines = new Lines();
             assertThat(start(host, FIRST, lines, 0).read(lines::all).join()).hasSize(20);
+        }
+    }
+
+    @Test
+    void aGroupKeepsNoTrailingEntriesBeyondTheBudget() throws Exception {
+        HostEnvironment real = new SystemEnvironment(
+                new HostFolder.InMemory(), WorkerPool.start("budget", new WorkerPool.Sizes(1, 1, 1)));
+        Disk small = new ForwardingDisk(real.openLog()) {
+            @Override
+            public long usableBytes() {
+                return LogOptions.DEFAULT.reserveBytes() + (40 << 20);
+            }
+        };
+        HostEnvironment environment = (HostEnvironment) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {HostEnvironment.class},
+                (self, method, arguments) ->
+                        method.getName().equals("openLog") ? small : method.invoke(real, arguments));
+        try (RaftHost host = RaftHost.builder()
+                .self(NodeId.of(1), "n1:1")
+                .network(network)
+                .environment(environment)
+                .start()) {
+            RaftNode<String> node = start(host, FIRST, new Lines(), 0);
+            for (int left = 350; left > 0; left--) {
+                propose(node, "x".repeat(60_000));
+            }
+            while (node.status().raft().firstIndex() == 1) {
+                Thread.sleep(10);
+            }
+            assertThat(node.status().disk().space().level()).isEqualTo(SpaceLevel.AMPLE);
         }
     }
 

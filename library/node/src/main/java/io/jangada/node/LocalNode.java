@@ -137,9 +137,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 initial.group(), raft, ports.transport(), journal, applier, background, requests, meters);
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, ports.transport(), meters);
-        LoopTimers timers = host == null
-                ? new LoopTimers(raft)
-                : host.timersFor(raft, inbox, journal, applier::appliedIndex, reports, meter);
+        LoopTimers timers =
+                host == null ? new LoopTimers(raft) : host.timersFor(raft, inbox, journal, applier, reports, meter);
         this.loop = new NodeLoop<>(
                 initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock);
 

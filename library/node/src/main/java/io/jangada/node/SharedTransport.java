@@ -7,6 +7,7 @@ import io.jangada.api.HostStatus;
 import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.host.GroupTransport;
 import io.jangada.node.host.HostHeartbeats;
@@ -120,6 +121,19 @@ public final class SharedTransport implements AutoCloseable {
      */
     public void writeWith(Executor exclusively) {
         groups.journal().writeWith(exclusively);
+    }
+
+    /**
+     * Sets the function that returns the last members of a group that this host has removed, or else
+     * {@link Membership#NONE}. Replicas without a leader on other hosts get them. The function must not block.
+     */
+    public void referTo(Function<GroupId, Membership> lastMembers) {
+        heartbeats.referTo(lastMembers);
+    }
+
+    /** Makes a running group remove the entries that it can, with a snapshot if that is worthwhile. Never blocks. */
+    public void shrinkLog(GroupId group) {
+        groups.shrinkLog(group);
     }
 
     /** Returns the memory that the groups hold. */

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -166,6 +167,14 @@ public final class SharedLog implements Closeable {
     /** Sets the callback that runs after each removal of a group, on the removing thread. */
     public void onRemoval(Runnable callback) {
         afterRemoval = requireNonNull(callback, "callback");
+    }
+
+    /**
+     * Sets the callback for the groups that should remove entries, because all entries exceed a quarter of the space
+     * that this log has or could use without the reserve. It runs with the lock of the log, and must not block.
+     */
+    public void onOverBudget(Consumer<GroupId> callback) {
+        runExclusively(() -> writer.onOverBudget(options.reserveBytes(), requireNonNull(callback, "callback")));
     }
 
     /** Opens a group as {@link #open(GroupId, Disk, long)} does, with the reserve of this log. */

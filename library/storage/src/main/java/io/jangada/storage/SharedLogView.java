@@ -78,7 +78,8 @@ public final class SharedLogView implements Storage {
 
     @Override
     public StorageSpace space() {
-        return space.check();
+        // So a group that cannot remove its entries rejects commands before the others must.
+        return space.check(replica.index().liveBytes());
     }
 
     @Override

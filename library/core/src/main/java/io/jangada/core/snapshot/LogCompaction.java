@@ -23,7 +23,12 @@ public final class LogCompaction {
      * @param largeBefore an index up to which no entries stay, because the later ones are large enough; 0 for none
      */
     public static void snapshotTaken(SnapshotMeta snapshot, long largeBefore, SnapshotLimits limits, RaftLog log) {
-        if (snapshot.index() < log.snapshotIndex() || snapshot.equals(log.snapshot())) {
+        if (snapshot.index() < log.snapshotIndex()) {
+            return;
+        }
+        if (snapshot.equals(log.snapshot())) {
+            long index = Math.min(largeBefore, Math.min(snapshot.index(), log.applicableIndex()));
+            log.setCompactableIndex(Math.max(log.compactableIndex(), index));
             return;
         }
         if (snapshot.index() > log.applicableIndex() || !log.matches(snapshot.index(), snapshot.term())) {

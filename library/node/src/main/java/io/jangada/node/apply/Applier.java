@@ -143,6 +143,12 @@ public final class Applier<R> implements Worker {
         return takeSnapshot(new CallbackExecutor(null));
     }
 
+    /** Makes the log keep no entries that a snapshot covers, and takes one if that is worthwhile. Thread-safe. */
+    public void shrinkLog() {
+        trigger.shrinkSoon();
+        wake();
+    }
+
     /** Changes the policy for snapshots. Thread-safe. */
     public void setSnapshotPolicy(SnapshotPolicy policy) {
         trigger.setPolicy(policy);

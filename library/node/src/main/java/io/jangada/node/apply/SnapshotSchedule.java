@@ -59,6 +59,11 @@ final class SnapshotSchedule {
         return counted && (!isDefault(current) || bytes >= leastBytes(store));
     }
 
+    /** Returns whether the policy permits snapshots, and one would free a fair part of the space that it takes. */
+    boolean isWorthwhile(SnapshotStore store) {
+        return !policy.equals(SnapshotPolicy.ON_REQUEST) && bytes > leastBytes(store);
+    }
+
     private static boolean isDefault(SnapshotPolicy policy) {
         return DEFAULTS.contains(policy.withInterval(Duration.ZERO));
     }

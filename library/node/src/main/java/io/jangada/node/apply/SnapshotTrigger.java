@@ -51,6 +51,8 @@ public final class SnapshotTrigger {
     /** The index up to which a snapshot is due that leaves no entries in the log; 0 if there is none. */
     private long compactTo;
 
+    private volatile boolean shrinks;
+
     public SnapshotTrigger(
             StateMachine<?> stateMachine,
             SnapshotStore store,
@@ -67,6 +69,7 @@ public final class SnapshotTrigger {
         this.membershipKnownTo = start.intactTo();
         SnapshotMeta newest = start.recovered().snapshot();
         schedule.restart(newest == null ? 0 : newest.index());
+        writer.startWith(newest);
         setPolicy(policy);
     }
 
@@ -117,6 +120,11 @@ public final class SnapshotTrigger {
     /** Makes a snapshot due that removes the entries up to this index, because they are pieces of a backup. */
     void compactSoon(long toIndex) {
         compactTo = toIndex;
+    }
+
+    /** See {@link Applier#shrinkLog}. */
+    void shrinkSoon() {
+        shrinks = true;
     }
 
     /** Returns the index of the last entry in the state. */
@@ -175,6 +183,11 @@ public final class SnapshotTrigger {
 
     /** Takes a snapshot if one is due or requested. The state is that after the entry {@code appliedIndex}. */
     void batchEnded(long appliedIndex, Clock clock) {
+        if (shrinks && !(stateMachine instanceof Witness)) {
+            shrinks = false;
+            writer.releaseEntries();
+            compactTo = schedule.isWorthwhile(store) ? index : compactTo;
+        }
         boolean due = (schedule.check(index, clock, store) || compactTo > 0) && term > 0;
         if (appliedIndex < index || writer.isBusy() || !(due || isRequested())) {
             return;

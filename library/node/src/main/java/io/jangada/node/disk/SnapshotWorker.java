@@ -52,6 +52,9 @@ public final class SnapshotWorker implements Worker {
     private final Observers observers;
     private final Meters meters;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
+    /** The newest snapshot that the core has got from this worker or at its start. */
+    private volatile @Nullable SnapshotMeta reported;
+
     private volatile boolean abandoned;
     private volatile Runnable signal = () -> {};
     private volatile Runnable finished = () -> {};
@@ -66,6 +69,18 @@ public final class SnapshotWorker implements Worker {
     /** Sets the callback that runs, on this worker's thread, when the next job can begin. */
     public void onFinished(Runnable callback) {
         finished = callback;
+    }
+
+    public void startWith(@Nullable SnapshotMeta recovered) {
+        reported = recovered;
+    }
+
+    /** Lets the log remove the trailing entries of the newest snapshot. Thread-safe. */
+    public void releaseEntries() {
+        SnapshotMeta newest = reported;
+        if (newest != null) {
+            inbox.event(new Event.SnapshotTaken(newest, newest.index()));
+        }
     }
 
     public boolean isBusy() {
@@ -95,6 +110,7 @@ public final class SnapshotWorker implements Worker {
                 }
                 LOG.info(inGroup("took a snapshot at index {} of {} bytes"), taken.index(), taken.sizeBytes());
                 inbox.event(new Event.SnapshotTaken(taken, current.largeBefore()));
+                reported = taken;
                 long nanos = System.nanoTime() - startNanos;
                 observers.publish(new NodeEvent.SnapshotTaken(taken, Duration.ofNanos(nanos)));
                 meters.each(listener -> listener.snapshotTaken(taken.sizeBytes(), nanos));

@@ -10,15 +10,17 @@ import io.jangada.core.Raft;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MovedNotice;
+import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
+import io.jangada.node.apply.Applier;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.request.Inbox;
-import java.util.function.LongSupplier;
 
 /**
  * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
@@ -49,19 +51,14 @@ public final class GroupTransport implements Transport {
 
     /** Returns the timers for the event loop of this group. */
     public LoopTimers timersFor(
-            Raft raft,
-            Inbox<?> inbox,
-            Journal journal,
-            LongSupplier appliedIndex,
-            LoopReports reports,
-            LoopMeter meter) {
+            Raft raft, Inbox<?> inbox, Journal journal, Applier<?> applier, LoopReports reports, LoopMeter meter) {
         journal.measureOnRequest(groups::spaceIsLow);
         journal.joinIfShared(groups.journal());
         leadership.attach(inbox);
-        ApplyLag lag = new ApplyLag(appliedIndex, raft.status().lastIndex());
+        ApplyLag lag = new ApplyLag(applier::appliedIndex, raft.status().lastIndex());
         HostedLoop hosted =
                 new HostedLoop(raft, contacts, leadership, lag, groups.loopLag(), inbox, journal, reports, meter);
-        groups.add(id, hosted);
+        groups.add(id, hosted, applier::shrinkLog);
         contacts.publish(raft.status());
         return hosted;
     }
@@ -73,12 +70,20 @@ public final class GroupTransport implements Transport {
             public void receive(Message message) {
                 Message content = ExtensionCodec.decode(ReplicaMessage.unwrap(message));
                 // A node that is about to found the group must get an answer, especially if it is not a member.
-                if (content instanceof FoundingQuery || contacts.accepts(message.from())) {
+                if (content instanceof FoundingQuery
+                        || isAboutLaterMembers(content)
+                        || contacts.accepts(message.from())) {
                     leadership.observe(content);
                     receiver.receive(Extensions.formFor(receiver, message));
                 }
             }
         });
+    }
+
+    /** The senders of these messages have no row here. The core checks that they belong to this group. */
+    private boolean isAboutLaterMembers(Message message) {
+        return message instanceof MovedNotice
+                || (message instanceof RemovalReport && !contacts.membership().isMember(message.from()));
     }
 
     @Override

@@ -20,6 +20,7 @@ public final class HostedGroups implements Worker {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
+    private final Map<GroupId, Runnable> shrinkers = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     private final HostMemory memory = new HostMemory();
@@ -48,12 +49,19 @@ public final class HostedGroups implements Worker {
         return journal;
     }
 
-    void add(GroupId group, HostedLoop loop) {
+    void add(GroupId group, HostedLoop loop, Runnable shrinksLog) {
         loops.put(group, loop);
+        shrinkers.put(group, shrinksLog);
+    }
+
+    /** See {@link io.jangada.node.SharedTransport#shrinkLog}. */
+    public void shrinkLog(GroupId group) {
+        shrinkers.getOrDefault(group, () -> {}).run();
     }
 
     void remove(GroupId group) {
         loops.remove(group);
+        shrinkers.remove(group);
         rowChanged();
     }
 

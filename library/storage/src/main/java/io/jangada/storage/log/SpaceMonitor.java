@@ -13,6 +13,7 @@ import io.jangada.storage.segment.SpareSegments;
  */
 public final class SpaceMonitor {
     private static final long SEGMENTS = 2;
+    private static final long EXTRA_RESERVES = 3;
     private static final long MARGINS_PER_RESERVE = 4;
 
     private final Disk disk;
@@ -54,13 +55,19 @@ public final class SpaceMonitor {
     }
 
     /** Measures and returns the current space. Spare segments count as free, because the log reuses them. */
-    public synchronized StorageSpace check() {
+    public StorageSpace check() {
+        return check(0);
+    }
+
+    /** As {@link #check()}, with a reserve that grows by these bytes, to at most four times its size. */
+    public synchronized StorageSpace check(long extraBytes) {
         long free = disk.usableBytes();
         if (free == Long.MAX_VALUE) {
             return StorageSpace.UNLIMITED;
         }
         long usable = free + spares.bytes();
         long reserve = reserveBytes();
+        reserve += Math.min(extraBytes / EXTRA_RESERVES, reserve) * EXTRA_RESERVES;
         level = levelOf(usable, reserve, level);
         return new StorageSpace(disk.location(), usable, reserve, level);
     }

@@ -39,6 +39,7 @@ final class SegmentReclaimer {
 
     private record Move(ReplicaLog replica, long firstIndex, int count, RecordPlace place) {}
 
+    final LogBudget logBudget;
     private final LogFiles files;
     private final SegmentRemover remover;
     private final LogReader reader;
@@ -65,6 +66,7 @@ final class SegmentReclaimer {
 
     SegmentReclaimer(LogFiles files, SegmentRemover remover, LogReader reader, Map<Long, Long> segments) {
         this.files = files;
+        this.logBudget = new LogBudget(files);
         this.remover = remover;
         this.reader = reader;
         this.sizes = new TreeMap<>(segments);
@@ -246,6 +248,7 @@ final class SegmentReclaimer {
             first = replica.index().firstSegment(first);
             liveBytes += replica.index().liveBytes();
         }
+        logBudget.check(tables.replicas(), liveBytes, segmentBytes.get());
         long needed = Math.min(first, Math.max(sizes.firstKey(), tables.firstNeededSegment()));
         remover.keepFrom(needed);
         while (sizes.firstKey() < needed) {

@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Appends the records of all groups to the segments of a shared log. Each write ends with a {@link GroupTable} that
@@ -279,6 +280,11 @@ public final class SharedWriter implements Closeable {
         long newBytes = writtenBytes.get() - bytesAtLastMove + segments.end() - segments.durable();
         syncWithCopies(MIN_COPY_BYTES + 2 * newBytes);
         lastUsedSegment = segments.header().number();
+    }
+
+    /** See {@link io.jangada.storage.SharedLog#onOverBudget}. */
+    public void onOverBudget(long reserveBytes, Consumer<GroupId> callback) {
+        reclaimer.logBudget.onExcess(reserveBytes, callback);
     }
 
     /** See {@link io.jangada.storage.SharedLog#reclaim}. */

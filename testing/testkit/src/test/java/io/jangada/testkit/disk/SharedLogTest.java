@@ -35,9 +35,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -270,6 +272,25 @@ class SharedLogTest {
             assertThatThrownBy(() -> snapshots.stage(firstPieceOf(7 << 20))).hasMessageContaining("more bytes");
             assertThat(snapshots.stage(firstPieceOf(5 << 20)).outcome()).isEqualTo(SnapshotOutcome.WANTS_MORE);
         }
+    }
+
+    @Test
+    void aGroupThatFillsTheLogIsAskedToShrinkAndRejectsCommandsFirst() throws IOException {
+        SharedLogRun run = new SharedLogRun(1).open();
+        run.disk.setCapacity(10 << 20);
+        Set<GroupId> asked = new HashSet<>();
+        run.log().onOverBudget(asked::add);
+        SharedLogView large = run.log().open(GROUP, new MemoryDisk(), 1 << 20);
+        SharedLogView small = run.log().open(GroupId.FIRST, new MemoryDisk(), 1 << 20);
+        small.write(new WriteBatch(1, new HardState(1, NodeId.NONE), WriteBatch.KEEP_ALL, List.of(Entry.noOp(1, 1))));
+        for (long index = 1; large.space().level() != SpaceLevel.EXHAUSTED; index++) {
+            Entry entry = Entry.command(index, 1, new byte[16 << 10]);
+            large.write(new WriteBatch(index, new HardState(1, NodeId.NONE), WriteBatch.KEEP_ALL, List.of(entry)));
+            large.sync();
+            assertThat(asked).matches(groups -> groups.isEmpty() || entry.index() > 50);
+        }
+        assertThat(asked).containsExactly(GROUP);
+        assertThat(small.space().level()).isEqualTo(SpaceLevel.AMPLE);
     }
 
     private static SnapshotRequest firstPieceOf(long snapshotBytes) {
