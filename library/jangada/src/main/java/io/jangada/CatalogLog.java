@@ -15,6 +15,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,9 @@ final class CatalogLog implements Closeable {
         entries.forEach((index, payload) -> {
             if (hasTwin(payload)) {
                 int toFiller = ByteBuffer.wrap(payload).getInt(LISTING_BYTES + Integer.BYTES);
-                twins.put(index + toTwin(payload), entry(payload, -toTwin(payload), toFiller - toTwin(payload)));
+                twins.put(
+                        index + toTwin(payload),
+                        entry(payload, ENTRY_BYTES, -toTwin(payload), toFiller - toTwin(payload)));
                 twins.put(index + toFiller, FILLER);
             }
         });
@@ -121,18 +124,24 @@ final class CatalogLog implements Closeable {
     }
 
     private static boolean hasTwin(byte[] payload) {
-        return payload.length == ENTRY_BYTES;
+        return payload.length >= ENTRY_BYTES && payload.length != FILLER.length;
+    }
+
+    /** Returns the bytes that were appended after the listing of an entry. */
+    static byte[] attachmentOf(byte[] payload) {
+        return Arrays.copyOfRange(payload, Math.min(ENTRY_BYTES, payload.length), payload.length);
     }
 
     private static int toTwin(byte[] payload) {
         return ByteBuffer.wrap(payload).getInt(LISTING_BYTES);
     }
 
-    private static byte[] entry(byte[] listing, int toTwin, int toFiller) {
-        return ByteBuffer.allocate(ENTRY_BYTES)
+    private static byte[] entry(byte[] listing, int attachmentAt, int toTwin, int toFiller) {
+        return ByteBuffer.allocate(ENTRY_BYTES + listing.length - attachmentAt)
                 .put(listing, 0, LISTING_BYTES)
                 .putInt(toTwin)
                 .putInt(toFiller)
+                .put(listing, attachmentAt, listing.length - attachmentAt)
                 .array();
     }
 
@@ -145,15 +154,18 @@ final class CatalogLog implements Closeable {
         return lastIndex - baseIndex;
     }
 
-    /** Appends listings durably. Their twins also prove that they were durable, if damage hits them. */
+    /**
+     * Appends listings durably, each with an optional attachment. Their twins also prove that they were durable, if
+     * damage hits them.
+     */
     void append(List<byte[]> listings) throws IOException {
         int distance = listings.size() + 1;
         List<byte[]> first = new ArrayList<>();
         List<byte[]> twins = new ArrayList<>();
         for (byte[] listing : listings) {
             int toFiller = listings.size() - first.size();
-            first.add(entry(listing, distance, toFiller));
-            twins.add(entry(listing, -distance, toFiller - distance));
+            first.add(entry(listing, LISTING_BYTES, distance, toFiller));
+            twins.add(entry(listing, LISTING_BYTES, -distance, toFiller - distance));
         }
         // Each write has its own records, so that damage to the filler affects no other entry.
         write(null, first, null, SalvageFate.KEEP);

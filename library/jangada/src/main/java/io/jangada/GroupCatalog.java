@@ -1,6 +1,10 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipCodec;
+import io.jangada.core.model.NodeId;
 import io.jangada.storage.LogIdentity;
 import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
@@ -12,7 +16,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The durable list of the groups of a host. Each creation and removal is an entry in a small log, which also provides
@@ -26,11 +32,14 @@ final class GroupCatalog implements Closeable {
     private static final int MAX_SEGMENT_BYTES = 256 << 10;
     private static final long REMOVED = 0;
 
-    /** The log is compacted when it has this many entries more than twice the number of groups. */
-    private static final int SPARE_ENTRIES = 1_000;
+    /** The log is compacted when it has this many entries more than it needs, and one more for each eighth group. */
+    private static final int SPARE_ENTRIES = 12;
 
     /** The id in the entry that precedes a complete list. The entry has the length of the list as its incarnation. */
     private static final GroupId LIST_FOLLOWS = new GroupId(0);
+
+    private static final int MAX_MEMBERS_BYTES = 2 << 10;
+    private static final byte[] NO_MEMBERS = {};
 
     /** @param logIncarnation the incarnation of the group's log, or {@link #REMOVED} */
     private record Listing(long logIncarnation, int removals) {}
@@ -39,6 +48,9 @@ final class GroupCatalog implements Closeable {
 
     private final CatalogLog log;
     private final Map<GroupId, Listing> groups = new TreeMap<>(Comparator.comparingLong(GroupId::value));
+
+    /** The encoded last memberships of removed groups. The heartbeats read them without the lock. */
+    private final Map<GroupId, byte[]> lastMembers = new ConcurrentHashMap<>();
 
     private GroupCatalog(SegmentedLog log) {
         this.log = new CatalogLog(log);
@@ -65,6 +77,7 @@ final class GroupCatalog implements Closeable {
                 complete |= i + incarnation < entries.size();
             } else {
                 groups.put(group, new Listing(incarnation, removalsIn(bytes, incarnation)));
+                setLastMembers(group, CatalogLog.attachmentOf(entries.get(i)));
             }
         }
         if (content == null || !complete) {
@@ -117,7 +130,7 @@ final class GroupCatalog implements Closeable {
     synchronized void admit(GroupId group, long incarnation) throws IOException {
         Listing known = listingOf(group);
         if (known.logIncarnation() == REMOVED) {
-            update(group, new Listing(incarnation, known.removals()));
+            update(group, new Listing(incarnation, known.removals()), NO_MEMBERS);
         } else if (known.logIncarnation() != incarnation) {
             throw new IOException("Cannot start group " + group + ": its log was deleted or replaced, so its votes and"
                     + " entries are lost. Put the log back. Or remove this member from the group, call remove() on"
@@ -125,30 +138,51 @@ final class GroupCatalog implements Closeable {
         }
     }
 
-    synchronized void remove(GroupId group) throws IOException {
-        update(group, new Listing(REMOVED, removals(group) + 1));
+    /** @param last the latest membership of the replica, or {@link Membership#NONE} */
+    synchronized void remove(GroupId group, Membership last) throws IOException {
+        SortedMap<NodeId, MemberInfo> addresses = new TreeMap<>();
+        last.members()
+                .forEach(node ->
+                        addresses.put(node, MemberInfo.at(last.infoOf(node).address())));
+        byte[] members = MembershipCodec.encode(
+                new Membership(last.members(), List.of(), List.of(), new TreeMap<>(), addresses, last.identity()));
+        boolean usable = last.identity() != 0 && members.length <= MAX_MEMBERS_BYTES;
+        update(group, new Listing(REMOVED, removals(group) + 1), usable ? members : NO_MEMBERS);
     }
 
-    private void update(GroupId group, Listing listing) throws IOException {
-        if (log.size() > 2L * groups.size() + SPARE_ENTRIES) {
+    /** Returns the last members of a removed group, or {@link Membership#NONE}. Never waits for the disk. */
+    Membership lastMembersOf(GroupId group) {
+        byte[] members = lastMembers.get(group);
+        return members == null ? Membership.NONE : MembershipCodec.decode(members);
+    }
+
+    private void setLastMembers(GroupId group, byte[] members) {
+        lastMembers.compute(group, (key, previous) -> members.length == 0 ? null : members);
+    }
+
+    private void update(GroupId group, Listing listing, byte[] members) throws IOException {
+        if (log.size() > 2L * groups.size() + groups.size() / 8 + SPARE_ENTRIES) {
             compact();
         }
-        log.append(List.of(encode(group, listing)));
+        log.append(List.of(encode(group, listing, members)));
         groups.put(group, listing);
+        setLastMembers(group, members);
     }
 
     private void compact() throws IOException {
         List<byte[]> all = new ArrayList<>();
-        all.add(encode(LIST_FOLLOWS, new Listing(groups.size(), 0)));
-        groups.forEach((group, listing) -> all.add(encode(group, listing)));
+        all.add(encode(LIST_FOLLOWS, new Listing(groups.size(), 0), NO_MEMBERS));
+        groups.forEach(
+                (group, listing) -> all.add(encode(group, listing, lastMembers.getOrDefault(group, NO_MEMBERS))));
         log.replaceBy(all);
     }
 
-    private static byte[] encode(GroupId group, Listing listing) {
-        return ByteBuffer.allocate(CatalogLog.LISTING_BYTES)
+    private static byte[] encode(GroupId group, Listing listing, byte[] members) {
+        return ByteBuffer.allocate(CatalogLog.LISTING_BYTES + members.length)
                 .putLong(group.value())
                 .putLong(listing.logIncarnation())
                 .putInt(listing.removals())
+                .put(members)
                 .array();
     }
 

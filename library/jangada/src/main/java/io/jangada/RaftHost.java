@@ -7,6 +7,7 @@ import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.SharedTransport;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +49,9 @@ public final class RaftHost implements AutoCloseable {
     private final Map<GroupId, RunningNode<?>> nodes = new HashMap<>();
     /** The groups that are being started or removed. */
     private final Set<GroupId> changing = new HashSet<>();
+
+    /** The last memberships of closed nodes, for {@link #remove}. */
+    private final Map<GroupId, Membership> lastMembers = new HashMap<>();
 
     private boolean closed;
 
@@ -129,7 +134,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private synchronized void forget(GroupId group, RunningNode<?> node) {
-        nodes.remove(group, node);
+        if (nodes.remove(group, node)) {
+            lastMembers.put(group, node.status().raft().currentMembership());
+        }
     }
 
     private static IllegalStateException cannotStart(GroupId group, String why) {
@@ -235,12 +242,16 @@ public final class RaftHost implements AutoCloseable {
                             + " for the disk or for a snapshot. Nothing was deleted; repeat this call later");
                 }
             }
-            parts.catalog().remove(group);
+            parts.catalog().remove(group, takeLastMembers(group));
             parts.stores().delete(group);
             return true;
         } finally {
             endChange(group);
         }
+    }
+
+    private synchronized Membership takeLastMembers(GroupId group) {
+        return Objects.requireNonNullElse(lastMembers.remove(group), Membership.NONE);
     }
 
     private synchronized boolean keepsFiles(GroupId group) {

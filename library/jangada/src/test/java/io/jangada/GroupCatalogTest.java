@@ -8,6 +8,8 @@ import io.jangada.api.GroupId;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.storage.LogIdentity;
@@ -22,6 +24,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +36,13 @@ class GroupCatalogTest {
     private static final LogOptions OPTIONS = LogOptions.DEFAULT.withSegmentBytes(16 << 10);
     private static final GroupId STAYS = new GroupId(1);
     private static final GroupId MOVES = new GroupId(2);
+    private static final Membership LAST = new Membership(
+            List.of(NodeId.of(4)),
+            List.of(),
+            List.of(),
+            new TreeMap<>(),
+            new TreeMap<>(Map.of(NodeId.of(4), MemberInfo.at("four:1"))),
+            9);
     private static final long MARKER = 0x5a5b_5c5d_5e5f_6061L;
 
     private final MemoryDisk disk = new MemoryDisk();
@@ -46,17 +57,24 @@ class GroupCatalogTest {
             catalog.admit(STAYS, 5);
             for (int move = 1; move <= 3_000; move++) {
                 catalog.admit(MOVES, move);
-                catalog.remove(MOVES);
+                catalog.remove(MOVES, LAST);
+            }
+            for (int id = 3; id < 30; id++) {
+                catalog.admit(new GroupId(id), id);
+                catalog.remove(new GroupId(id), Membership.NONE);
             }
         }
         try (SegmentedLog log = SegmentedLog.openCatalog(disk, OWNER, OPTIONS)) {
             assertThat(log.recovered().lastIndex() - log.recovered().firstIndex())
-                    .isLessThan(1_100);
+                    .isLessThan(100);
         }
         try (GroupCatalog catalog = open()) {
             assertThat(catalog.groups()).containsExactly(STAYS);
             assertThat(catalog.removals(STAYS)).isZero();
             assertThat(catalog.removals(MOVES)).isEqualTo(3_000);
+            assertThat(catalog.lastMembersOf(MOVES)).isEqualTo(LAST);
+            catalog.admit(MOVES, 1);
+            assertThat(catalog.lastMembersOf(MOVES)).isEqualTo(Membership.NONE);
             assertThatThrownBy(() -> catalog.admit(STAYS, 6)).hasMessageContaining("deleted or replaced");
         }
     }
@@ -64,7 +82,7 @@ class GroupCatalogTest {
     private static void fill(GroupCatalog catalog) throws IOException {
         catalog.admit(STAYS, 4);
         catalog.admit(MOVES, 5);
-        catalog.remove(MOVES);
+        catalog.remove(MOVES, LAST);
         catalog.admit(MOVES, MARKER);
     }
 

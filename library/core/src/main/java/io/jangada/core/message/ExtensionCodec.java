@@ -3,6 +3,7 @@ package io.jangada.core.message;
 import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +22,7 @@ public final class ExtensionCodec {
     private static final long REPLICA_ID = -2;
     private static final long TRANSFER_ID = -3;
     private static final long HEARTBEAT_ID = 0;
+    private static final long MOVED_ID = -1;
 
     /** The {@code readIndex} that stands for {@link Finding#REJECTED}. */
     private static final long REJECTION = 1;
@@ -53,6 +55,9 @@ public final class ExtensionCodec {
             return new ReadIndexResponse(report.from(), report.to(), NO_TERM, FOUNDING_ID, exists, readIndex);
         } else if (message instanceof HostHeartbeat heartbeat) {
             return new ForwardRequest(heartbeat.from(), heartbeat.to(), NO_TERM, HEARTBEAT_ID, bytesOf(heartbeat));
+        } else if (message instanceof MovedNotice notice) {
+            return new ForwardRequest(
+                    notice.from(), notice.to(), NO_TERM, MOVED_ID, MembershipCodec.encode(notice.members()));
         }
         return message;
     }
@@ -69,8 +74,20 @@ public final class ExtensionCodec {
             return new FoundingReport(response.from(), response.to(), findingOf(response));
         } else if (message instanceof ForwardRequest request && isHeartbeat(request)) {
             return decodeHeartbeat(request);
+        } else if (message instanceof ForwardRequest request
+                && request.term() == NO_TERM
+                && request.requestId() == MOVED_ID) {
+            return decodeMoved(request);
         }
         return message;
+    }
+
+    private static Message decodeMoved(ForwardRequest request) {
+        try {
+            return new MovedNotice(request.from(), request.to(), MembershipCodec.decode(request.command()));
+        } catch (IllegalArgumentException e) {
+            return request;
+        }
     }
 
     private static Message decodeWithoutFields(ReadIndexRequest request) {

@@ -14,6 +14,7 @@ public sealed interface ExtensionMessage extends Message
                 FoundingReport,
                 HostHeartbeat,
                 TransferNotice,
+                MovedNotice,
                 ReplicaNotice,
                 ReplicaMessage {
 

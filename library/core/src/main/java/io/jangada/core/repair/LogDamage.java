@@ -167,7 +167,7 @@ public final class LogDamage {
     }
 
     /** Adds all other members of {@code more} to a membership, as learners. */
-    private static Membership withLearners(Membership membership, Membership more) {
+    public static Membership withLearners(Membership membership, Membership more) {
         List<NodeId> learners = new ArrayList<>(more.members());
         learners.removeIf(membership::isMember);
         SortedMap<NodeId, MemberInfo> info = new TreeMap<>(membership.info());

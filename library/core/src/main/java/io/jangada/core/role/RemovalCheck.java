@@ -2,12 +2,18 @@ package io.jangada.core.role;
 
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.RemovalQuery;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RemovalReport.Source;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.repair.LogDamage;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -27,10 +33,15 @@ import java.util.TreeSet;
  * <p>On hosts, shared heartbeats keep a follower with its leader even if it has missed its removal. So a leader that
  * still has {@linkplain #contact contact} with a former member sends it a report, and that node then asks.
  *
+ * <p>If all members that this node knows have left too, their hosts name later ones in a {@link MovedNotice}. The node
+ * asks those as well.
+ *
  * <p>{@link RemovalQuery} and {@link RemovalReport} change no term, vote or entry.
  */
 final class RemovalCheck {
     private static final long INTERVAL_NANOS = 1_000_000_000;
+
+    private static final int MAX_SUCCESSORS = 64;
 
     private final Context context;
     private final Transitions transitions;
@@ -53,6 +64,9 @@ final class RemovalCheck {
     private final Set<NodeId> unaware = new TreeSet<>();
 
     private long reportAtNanos;
+
+    /** The addresses of nodes that have joined the group after the latest membership of this one. */
+    private final SortedMap<NodeId, MemberInfo> successors = new TreeMap<>();
 
     RemovalCheck(Context context, Transitions transitions, TermGate gate) {
         this.context = context;
@@ -87,6 +101,34 @@ final class RemovalCheck {
             return true;
         }
         return false;
+    }
+
+    /** Records the members in a notice, if this node has no leader. Returns false for all other messages. */
+    boolean receiveFromHost(Message message) {
+        if (!(message instanceof MovedNotice notice)) {
+            return false;
+        }
+        Membership own = context.membership();
+        if (!hasLeader()
+                && own.identity() != 0
+                && own.identity() == notice.members().identity()) {
+            for (NodeId node : notice.members().members()) {
+                boolean isNew = !own.isMember(node) && !node.equals(context.self()) && !successors.containsKey(node);
+                if (isNew && successors.size() < MAX_SUCCESSORS) {
+                    successors.put(
+                            node, MemberInfo.at(notice.members().infoOf(node).address()));
+                    context.out().membership(context.memberships.latest());
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Returns a membership with the nodes that this one asks in addition, so that the transport connects to them. */
+    Membership addSuccessorsTo(Membership members) {
+        return successors.isEmpty() || members.isNone()
+                ? members
+                : LogDamage.withLearners(members, Membership.ofVoters(successors));
     }
 
     /** Records that a node that is not a member has the same term and leader as this node. */
@@ -124,6 +166,10 @@ final class RemovalCheck {
         if (hasLeader()) {
             confirmed = false;
             asking = false;
+            if (!successors.isEmpty()) {
+                successors.clear();
+                context.out().membership(context.memberships.latest());
+            }
             MembershipAt latest = context.memberships.latest();
             if (isCommittedWithout(context.self()) && wasPresentAtCommit(latest.index())) {
                 seenIndex = latest.index();
@@ -170,12 +216,12 @@ final class RemovalCheck {
     }
 
     private boolean isInSameGroup(NodeId node) {
-        return context.incarnations.isInGroup(context.membership(), node);
+        return context.incarnations.isInGroup(addSuccessorsTo(context.membership()), node);
     }
 
     private void ask() {
-        for (NodeId member : context.others()) {
-            if (isInSameGroup(member)) {
+        for (NodeId member : addSuccessorsTo(context.membership()).members()) {
+            if (!member.equals(context.self()) && isInSameGroup(member)) {
                 context.out().send(new RemovalQuery(context.self(), member));
             }
         }

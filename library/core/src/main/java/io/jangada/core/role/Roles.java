@@ -84,7 +84,8 @@ public final class Roles {
         Message message = ReplicaMessage.unwrap(received);
         // These checks also answer nodes that the gate rejects.
         boolean handled = SenderFilter.isForThisNode(context, message)
-                && (!context.replicas.accepts(received, onReplaced)
+                && (removal.receiveFromHost(message)
+                        || !context.replicas.accepts(received, onReplaced)
                         || removal.receive(message)
                         || founding.receive(message));
         if (!handled && gate.receive(message)) {
@@ -151,7 +152,7 @@ public final class Roles {
      * only if that is committed: a later leader can commit another one, whose nodes would refuse this node.
      */
     public Membership knownMembership() {
-        Membership known = context.damage.knownMembership();
+        Membership known = removal.addSuccessorsTo(context.damage.knownMembership());
         // A leader appends a membership only after the previous one is committed.
         long committed =
                 Math.max(context.log.commitIndex(), context.memberships.latest().index() - 1);

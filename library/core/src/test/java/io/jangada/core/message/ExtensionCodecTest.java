@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -54,6 +56,10 @@ class ExtensionCodecTest {
                         new ReadIndexResponse(A, B, 0, -1, true, 1),
                         "FoundingReport REJECTED"),
                 new Sample(new TransferNotice(A, B), new ReadIndexRequest(A, B, 0, -3), "TransferNotice"),
+                new Sample(
+                        new MovedNotice(A, B, Membership.ofVoters(NodeId.of(3))),
+                        new ForwardRequest(A, B, 0, -1, MembershipCodec.encode(Membership.ofVoters(NodeId.of(3)))),
+                        "MovedNotice [3]"),
                 new Sample(new ReplicaNotice(A, B), new ReadIndexRequest(A, B, 0, -2), "ReplicaNotice"),
                 new Sample(
                         new HostHeartbeat(A, B, 258, -3, null),

@@ -11,6 +11,8 @@ import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MovedNotice;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
 import java.util.HashSet;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,8 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
 
     /** A table costs time for each row. So after a change, it stays the same for one interval for this many rows. */
     private static final int ROWS_PER_INTERVAL = 1_000;
+
+    private static final long NOTICE_INTERVAL_NANOS = 1_000_000_000;
 
     /** @param version the first version of the table with this policy */
     private record Announced(LeaderPolicy policy, long version) {}
@@ -52,6 +57,8 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     private volatile long version;
     private long nextNanos;
     private long nextTableNanos;
+    private long nextNoticeNanos;
+    private volatile Function<GroupId, Membership> lastMembers = group -> Membership.NONE;
     private long reportedLagNanos;
     /** True if an error has interrupted the update of the table. */
     private boolean incomplete;
@@ -67,11 +74,17 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         this.version = (seed >>> 2) + 1;
         this.nextNanos = clock.nanoTime();
         this.nextTableNanos = nextNanos;
+        this.nextNoticeNanos = nextNanos;
     }
 
     /** Sets the hosts that share a group with this one. Thread-safe. */
     public void members(Set<NodeId> hosts) {
         members = Set.copyOf(hosts);
+    }
+
+    /** Sets the source of the last members of removed groups. Thread-safe. */
+    public void referTo(Function<GroupId, Membership> source) {
+        lastMembers = source;
     }
 
     private PeerHost add(NodeId host) {
@@ -187,8 +200,21 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
                     peers.remove(id);
                 }
             });
+            if (nowNanos - nextNoticeNanos >= 0) {
+                nextNoticeNanos = nowNanos + NOTICE_INTERVAL_NANOS;
+                peers.forEach(this::reportMoves);
+            }
         }
         return nextNanos;
+    }
+
+    private void reportMoves(NodeId host, PeerHost peer) {
+        for (GroupId group : peer.withoutLeader()) {
+            Membership last = lastMembers.apply(group);
+            if (!last.isNone()) {
+                transport.send(group, Extensions.formFor(transport, new MovedNotice(self, host, last)));
+            }
+        }
     }
 
     /**
@@ -202,10 +228,7 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
 
     private void updateTable() {
         table = groups.table();
-        withoutLeader = table.entrySet().stream()
-                .filter(row -> row.getValue().leader().isNone())
-                .map(row -> new GroupId(row.getKey()))
-                .toList();
+        withoutLeader = PeerHost.withoutLeaderIn(table);
         leaders = PeerHost.leadersIn(table, self);
         long next = version + 1;
         version = next;

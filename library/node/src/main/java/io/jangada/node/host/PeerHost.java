@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.model.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class PeerHost {
 
     private volatile HostRow hostRow = HostRow.ABSENT;
     private volatile int leaders;
+    private volatile List<GroupId> withoutLeader = List.of();
     private volatile long heardAtNanos;
     private long version;
     private long acknowledged;
@@ -55,6 +57,18 @@ final class PeerHost {
     /** Returns the number of groups that the host leads. */
     int leaders() {
         return leaders;
+    }
+
+    /** Returns the groups that the host runs without a leader. */
+    List<GroupId> withoutLeader() {
+        return withoutLeader;
+    }
+
+    static List<GroupId> withoutLeaderIn(Map<Long, GroupRow> table) {
+        return table.entrySet().stream()
+                .filter(row -> row.getValue().leader().isNone())
+                .map(row -> new GroupId(row.getKey()))
+                .toList();
     }
 
     static int leadersIn(Map<Long, GroupRow> table, NodeId host) {
@@ -106,6 +120,7 @@ final class PeerHost {
         table = next;
         hostRow = HostRow.in(next);
         leaders = leadersIn(next, id);
+        withoutLeader = withoutLeaderIn(next);
         next.forEach((group, row) -> {
             if (!row.equals(previous.get(group))) {
                 changed.accept(new GroupId(group));

@@ -17,6 +17,7 @@ import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
@@ -195,7 +196,16 @@ public final class FrameDecoder {
             case REPLICA_NOTICE -> new ReplicaNotice(from, to);
             case TRANSFER_NOTICE -> new TransferNotice(from, to);
             case HOST_HEARTBEAT -> hostHeartbeat(body);
+            case MOVED_NOTICE -> movedNotice(body);
         };
+    }
+
+    private MovedNotice movedNotice(ByteBuffer body) throws MalformedFrameException {
+        try {
+            return new MovedNotice(from, to, MembershipCodec.decode(bytes("membership", body, 0)));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedFrameException("notice of a move: " + e.getMessage());
+        }
     }
 
     private HostHeartbeat hostHeartbeat(ByteBuffer body) throws MalformedFrameException {

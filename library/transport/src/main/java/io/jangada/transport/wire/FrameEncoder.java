@@ -16,6 +16,7 @@ import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageHandler;
+import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
@@ -115,7 +116,7 @@ public final class FrameEncoder implements MessageHandler {
         }
     }
 
-    /** Writes the body of an extension message. The queries and notices have none. */
+    /** Writes the body of an extension message. Most queries and notices have none. */
     private void putExtension(ExtensionMessage message) {
         if (message instanceof RemovalReport report) {
             target.putLong(report.membershipIndex());
@@ -138,6 +139,8 @@ public final class FrameEncoder implements MessageHandler {
             target.putLong(heartbeat.acknowledged());
             putBoolean(table != null);
             putRows(table == null ? Map.of() : table);
+        } else if (message instanceof MovedNotice) {
+            putBytes(membership);
         }
     }
 

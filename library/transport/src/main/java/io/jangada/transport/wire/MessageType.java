@@ -39,7 +39,9 @@ enum MessageType {
     REPLICA_NOTICE(27, 0),
     TRANSFER_NOTICE(28, 0),
     /** Followed by the rows. */
-    HOST_HEARTBEAT(29, 21);
+    HOST_HEARTBEAT(29, 21),
+    /** Followed by the membership. */
+    MOVED_NOTICE(30, 4);
 
     static final int GROUP_ROW_BYTES = 33;
 

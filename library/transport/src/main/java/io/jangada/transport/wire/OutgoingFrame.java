@@ -19,6 +19,7 @@ import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageHandler;
+import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
@@ -157,6 +158,9 @@ public final class OutgoingFrame implements MessageHandler {
             is(MessageType.REPLICA_NOTICE, 0);
         } else if (extension instanceof TransferNotice) {
             is(MessageType.TRANSFER_NOTICE, 0);
+        } else if (extension instanceof MovedNotice notice) {
+            membership = MembershipCodec.encode(notice.members());
+            is(MessageType.MOVED_NOTICE, membership.length);
         } else {
             throw new IllegalArgumentException(extension + " has no message type");
         }

@@ -12,12 +12,15 @@ import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.RemovalQuery;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.TransferNotice;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -33,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The types and bodies here are part of the wire format. */
 class ExtensibleFrameTest {
+    private static final byte[] NO_MEMBERS = MembershipCodec.encode(Membership.NONE);
     private static final NodeId A = NodeId.of(17);
     private static final NodeId B = NodeId.of(34);
     private static final String VERSIONS = "0000000000000102 fffffffffffffffd";
@@ -51,6 +55,10 @@ class ExtensibleFrameTest {
                 new Sample(new FoundingReport(A, B, Finding.REJECTED), 26, "02"),
                 new Sample(new ReplicaNotice(A, B), 27, ""),
                 new Sample(new TransferNotice(A, B), 28, ""),
+                new Sample(
+                        new MovedNotice(A, B, Membership.NONE),
+                        30,
+                        "%08x".formatted(NO_MEMBERS.length) + HexFormat.of().formatHex(NO_MEMBERS)),
                 new Sample(new HostHeartbeat(A, B, 258, -3, null), 29, VERSIONS + "00 00000000"),
                 new Sample(new HostHeartbeat(A, B, 258, -3, Map.of()), 29, VERSIONS + "01 00000000"),
                 new Sample(
