@@ -65,7 +65,10 @@ class HostAddressesTest {
                 start(two, 2, 1, wrongForFirst);
                 assertThat(log.await("has the address '" + addresses.get(wrongForSecond - 1)))
                         .contains("group 2");
-                log.await("cannot connect to node 2 at " + addresses.get(wrongForSecond - 1));
+                // After a restart, the right address can answer before the host tries the wrong one.
+                if (run == 0) {
+                    log.await("cannot connect to node 2 at " + addresses.get(wrongForSecond - 1));
+                }
                 healthy.readBarrier().join();
             }
         }

@@ -60,10 +60,14 @@ class HostFoldersTest {
                 .start()) {
             node.propose(line.getBytes(StandardCharsets.UTF_8)).join();
         }
-        Files.createDirectories(ofGroup);
-        try (Stream<Path> files = Files.list(folder.resolve("own"))) {
+        copy(folder.resolve("own"), ofGroup);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.toList()) {
-                Files.copy(file, ofGroup.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }
@@ -92,6 +96,25 @@ class HostFoldersTest {
             assertThat(host.remove(GROUP)).isFalse();
             assertThatThrownBy(host.group(GROUP, new Lines()).join()::start).hasMessageContaining("unused group id");
             assertThat(readUnderAnUnusedId(host)).containsExactly("a");
+        }
+    }
+
+    @Test
+    void aStartFinishesARemovalThatACrashHasInterrupted() throws IOException {
+        try (RaftHost host = host()) {
+            read(host, GROUP);
+        }
+        copy(folder.resolve("host/log"), folder.resolve("log before"));
+        copy(ofGroup, folder.resolve("group before"));
+        try (RaftHost host = host()) {
+            host.remove(GROUP);
+        }
+        Files.move(folder.resolve("host/log"), folder.resolve("log after"));
+        copy(folder.resolve("log before"), folder.resolve("host/log"));
+        copy(folder.resolve("group before"), ofGroup);
+        try (RaftHost host = host()) {
+            assertThat(ofGroup).doesNotExist();
+            assertThat(host.remove(GROUP)).isFalse();
         }
     }
 

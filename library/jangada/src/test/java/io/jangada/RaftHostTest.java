@@ -83,9 +83,7 @@ class RaftHostTest {
         assertThat(folder.resolve("groups/2")).doesNotExist();
         before.close();
 
-        Path interruptedRemoval = Files.createDirectory(folder.resolve("groups/2"));
         RaftHost after = start(builder());
-        assertThat(interruptedRemoval).doesNotExist();
         assertThat(after.groups()).containsExactly(FIRST);
         assertThat(alone(after, FIRST).propose(LINE).join()).isEqualTo("3");
         assertThatThrownBy(() -> alone(after, SECOND)).hasMessageContaining("was removed from this host");

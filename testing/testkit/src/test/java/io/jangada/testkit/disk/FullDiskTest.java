@@ -206,7 +206,7 @@ class FullDiskTest {
             SnapshotRequest piece = new SnapshotRequest(NodeId.of(0xb), NodeId.of(0xa), 1, meta, 0, new byte[15_000]);
             assertThatThrownBy(() -> snapshots.stage(piece))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("incoming.tmp");
+                    .hasMessageContainingAll("needs 20000 more bytes", "free space");
             assertThat(disk.list()).doesNotContain("incoming.tmp");
             append(log, 3_000);
             assertThat(snapshots.newest()).isEmpty();

@@ -139,7 +139,11 @@ final class FullDiskTest {
         Waiting.until(
                 "the node reports that its disk is full",
                 CHANGE_LIMIT,
-                () -> channels.state(full, CALL_LIMIT).getDisk().getLevel().equals("EXHAUSTED"),
+                () -> {
+                    // The node frees the entries that its snapshot covers.
+                    disks.get(full).fillRest();
+                    return channels.state(full, CALL_LIMIT).getDisk().getLevel().equals("EXHAUSTED");
+                },
                 cluster::logs);
         for (int i = 0; i < 20; i++) {
             assertThat(put(channels, leader)).as(cluster.logs()).isEqualTo(Status.OK);

@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 
@@ -103,8 +104,14 @@ public final class Mount implements AutoCloseable {
     /** Fills the disk completely. */
     public void fill() {
         leave(16 << 20);
+        fillRest();
+    }
+
+    /** Uses up the space that has become free. */
+    public void fillRest() {
         byte[] bytes = new byte[64 << 10];
-        try (OutputStream out = Files.newOutputStream(folder.resolve("ballast-rest"))) {
+        try (OutputStream out = Files.newOutputStream(
+                folder.resolve("ballast-rest"), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (!Thread.currentThread().isInterrupted()) {
                 out.write(bytes);
             }
