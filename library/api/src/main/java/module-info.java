@@ -16,6 +16,7 @@ module io.jangada.api {
             io.jangada.server,
             io.jangada.session,
             io.jangada.storage,
+            io.jangada.testkit,
             io.jangada.transport;
     exports io.jangada.api.spi;
 }

@@ -5,6 +5,7 @@ import io.jangada.api.MetricsListener;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
 import io.jangada.api.internal.ReadsExtensions;
+import io.jangada.api.internal.TriesAddresses;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.ForwardRequest;
@@ -76,7 +77,9 @@ record HostTransport(Transport transport, boolean nests) implements Transport {
     @Override
     public void members(GroupId group, Membership membership) {
         // A custom transport cannot try several addresses, so it gets only the newest ones.
-        if (!nests || group.equals(SharedTransport.HOST_GROUP)) {
+        if (!nests
+                || transport.getClass().isAnnotationPresent(TriesAddresses.class)
+                || group.equals(SharedTransport.HOST_GROUP)) {
             transport.members(group, membership);
         }
     }

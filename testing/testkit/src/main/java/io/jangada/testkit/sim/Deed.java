@@ -76,6 +76,8 @@ public enum Deed {
     SNAPSHOT_EXPORTED,
     /** A call has replaced the state by a backup. */
     BACKUP_RESTORED,
+    /** A restored backup has had the session of another client, with the id of an open one. */
+    FOREIGN_SESSION_RESTORED,
     /** A restore has ended while its deciding entry was in the log. */
     RESTORE_OUTCOME_UNKNOWN,
     /** A restore has failed on a checksum or at the end of its stream. */

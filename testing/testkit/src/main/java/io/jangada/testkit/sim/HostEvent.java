@@ -59,5 +59,21 @@ public enum HostEvent {
     /** The power has failed while a further group wrote a snapshot. */
     SNAPSHOT_INTERRUPTED,
     /** A further group has had a moment that attracts faults: an election or a new membership. */
-    CRITICAL_MOMENT
+    CRITICAL_MOMENT,
+    /** A run of a host has ended with a compacted list of groups. */
+    GROUP_LIST_COMPACTED,
+    /** A sector of the list of groups was damaged. */
+    GROUP_LIST_DAMAGED,
+    /** A shared log has taken over the log of a single node. */
+    FOLDER_CONVERTED,
+    /** The power has failed during such a conversion. */
+    CONVERSION_INTERRUPTED,
+    /** A member of a further group has got a wrong address. */
+    ADDRESS_MISTYPED,
+    /** A host has started on a disk with little more than the reserve. */
+    SMALL_DISK,
+    /** The state machine of a further group has failed to restore a snapshot. */
+    RESTORE_FAILED,
+    /** A replica without a leader has learned the later members of its group from a host that has removed it. */
+    MOVE_REPORTED
 }

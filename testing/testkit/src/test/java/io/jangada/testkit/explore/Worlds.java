@@ -202,7 +202,7 @@ public final class Worlds {
                 // Only the new voters have the joint membership, so the old ones can elect another leader.
                 new World("reads-joint", "3 learners=4")
                         .after("elect 1", "cut 1-2", "cut 1-3", "change 1 promote 4 + remove 2 + remove 3", "settle")
-                        .after("clock 2 2s", "clock 3 2s", "elect 2")
+                        .after("cut 2-4", "cut 3-4", "clock 2 2s", "clock 3 2s", "elect 2", "heal")
                         .terms(2)
                         .rounds(2 + more)
                         .allow(1, "propose 2 a")

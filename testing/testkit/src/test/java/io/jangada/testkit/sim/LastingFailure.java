@@ -54,6 +54,8 @@ enum LastingFailure {
     REMOVAL_OF_A_DISCONNECTED_LEADER,
     /** The state machine of a follower hangs while that node receives several snapshots and commands between them. */
     HUNG_STATE_MACHINE,
+    /** The state machine of the leader hangs. Another member must lead. */
+    HUNG_LEADER,
     /** Two followers need snapshots, and the leader takes many further ones between two chunks. */
     TWO_SLOW_TRANSFERS,
     /** Followers are paused within their turns, and receive reads of limited age during the pauses. */
@@ -66,7 +68,7 @@ enum LastingFailure {
         return switch (this) {
             case FULL_DISK -> Set.of(Fault.FULL_DISK);
             case SIMULTANEOUS_TIMEOUTS -> Set.of(Fault.PAUSE);
-            case HUNG_STATE_MACHINE, PAUSED_READERS -> Set.of(Fault.PAUSE_IN_TURN);
+            case HUNG_STATE_MACHINE, HUNG_LEADER, PAUSED_READERS -> Set.of(Fault.PAUSE_IN_TURN);
             default -> Set.of();
         };
     }
@@ -155,6 +157,7 @@ enum LastingFailure {
             case LOST_ADDITION -> members::loseAddition;
             case REMOVAL_OF_A_DISCONNECTED_LEADER -> members::removeDisconnectedLeader;
             case HUNG_STATE_MACHINE -> state::hangStateMachine;
+            case HUNG_LEADER -> state::hangStateMachineOfLeader;
             case TWO_SLOW_TRANSFERS -> state::transferSlowly;
             case PAUSED_READERS -> state::pauseReaders;
             case ISOLATION_IN_A_RESTORE -> state::isolateInRestore;

@@ -141,9 +141,9 @@ class SimulationTest {
             // A node that receives a snapshot has rarely taken one of its own before.
             case SNAPSHOT_FILES_PASSED_OVER -> 100;
             case SESSION_EXPIRED, SESSIONS_RECOVERED -> 20;
-            case BACKUP_RESTORED -> 10;
+            case BACKUP_RESTORED, TRANSFER_BEFORE_CLOSE -> 10;
             case DAMAGED_BACKUP_REJECTED -> 30;
-            case TRIAL_FAILED -> 200;
+            case TRIAL_FAILED, FOREIGN_SESSION_RESTORED -> 200;
             // These need a fault in the last milliseconds of a restore.
             case RESTORE_OUTCOME_UNKNOWN, TRIAL_RECOVERED -> 1_000;
             // Few nodes are idle for a second.

@@ -48,6 +48,18 @@ final class StateFailures {
         group.after(group.between(0, 0.5), () -> sendSnapshots(node, (int) chance.between(1, 4)));
     }
 
+    void hangStateMachineOfLeader() {
+        SimNode node = group.leader();
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        node.pauseInTurn(SimProcess.Part.APPLY, (int) chance.between(1, 3), false);
+        group.await("the pause has ended", resumed::isDone);
+        group.after(13, () -> {
+            group.require(!node.leads(), "Liveness", "node " + node.id() + " leads with a hung state machine");
+            node.resume();
+            group.after(1, () -> resumed.complete(true));
+        });
+    }
+
     /** Disconnects a node until the leader has compacted its log, this number of times. Then ends its pause. */
     private void sendSnapshots(SimNode node, int times) {
         if (times == 0) {
@@ -131,7 +143,7 @@ final class StateFailures {
                 }
             });
         }
-        group.after(1, () -> restores.restore(process));
+        group.after(1, () -> restores.restore(process, state -> false));
     }
 
     /** Waits until the leader sends an entry of a restore and has committed all entries before it. */

@@ -5,6 +5,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.storage.LogOptions;
 import io.jangada.testkit.sim.Activity;
 import io.jangada.testkit.sim.Fault;
+import io.jangada.testkit.sim.HostEvent;
 import io.jangada.testkit.sim.SimProcess;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.node.SimClients;
@@ -68,6 +69,10 @@ public final class FaultInjector {
     public void start() {
         if (world.plan().has(Fault.CLOCK_DRIFT)) {
             world.stats().fault(Fault.CLOCK_DRIFT);
+        }
+        if (world.plan().has(Fault.FULL_DISK) && world.plan().has(Activity.HOSTS) && chance.chance(0.3)) {
+            world.stats().host(HostEvent.SMALL_DISK, 1);
+            victim().fillDisk(LogOptions.DEFAULT.reserveBytes() + chance.between(16 << 10, 256 << 10));
         }
         if (!faults.isEmpty()) {
             planNext();

@@ -47,13 +47,23 @@ final class ReplicaMoves {
         Membership membership = group.world().checks().currentMembership();
         int spareVoters =
                 membership.voters().size() - (world.plan().decay().kinds().isEmpty() ? 1 : 3);
-        if (!free.isEmpty() && chance.chance(0.7)) {
+        if (membership.isMember(replica.host().id()) && chance.chance(0.15)) {
+            changeAddress(group, replica.host().id(), membership);
+        } else if (!free.isEmpty() && chance.chance(0.7)) {
             add(group, chance.pick(free), chance.chance(0.5) ? 0 : chance.between(0, 4 * timeoutNanos));
         } else if (mayDelete(group, replica) && chance.chance(0.6)) {
             deleteVoter(group, replica);
         } else if (spareVoters > 0 || !membership.isVoter(replica.host().id())) {
             request(group, new MembershipStep.Remove(replica.host().id()), () -> leave(group, replica));
         }
+    }
+
+    /** Gives a member a wrong address, or the right one again. */
+    private void changeAddress(FurtherGroup group, NodeId node, Membership membership) {
+        boolean mistypes = membership.infoOf(node).address().equals(SimHost.addressOf(node));
+        MemberInfo info = MemberInfo.at((mistypes ? "typo" + chance.below(2) + "-" : "") + SimHost.addressOf(node));
+        request(group, new MembershipStep.Describe(node, info), () -> world.stats()
+                .host(HostEvent.ADDRESS_MISTYPED, mistypes ? 1 : 0));
     }
 
     /** A group can return only if all its members run the current version. */
@@ -77,12 +87,21 @@ final class ReplicaMoves {
                 .toList();
         if (!stopped && !voters.isEmpty() && chance.chance(membership.voters().size() < 3 ? 0.3 : 0.8)) {
             GroupOnHost old = chance.pick(voters);
+            boolean misses = voters.size() > 2 && chance.chance(0.2);
+            if (misses) {
+                // The replica misses its removal, and often further moves.
+                FurtherGroups.reach(old, Goal.CLOSED);
+                world.scheduler()
+                        .after(chance.exponential(8 * timeoutNanos), () -> FurtherGroups.reach(old, Goal.RUNNING));
+            }
             request(
                     group,
                     new MembershipStep.Replace(host.id(), info, old.host().id()),
                     () -> {
                         world.stats().host(HostEvent.REPLICA_MOVED, 1);
-                        leave(group, old);
+                        if (!misses) {
+                            leave(group, old);
+                        }
                     });
         } else if (chance.chance(0.7)) {
             request(group, new MembershipStep.AddVoter(host.id(), info), () -> {});

@@ -75,6 +75,7 @@ public final class FurtherClients {
                 hostStats.host(HostEvent.READ_ANSWERED, 1);
                 if (ledTerm > 0 && replica.ledTerm() == ledTerm) {
                     world.checks().answersRead(id, ledTerm, latestTerm);
+                    world.reads().confirmed(id, ledTerm, askedNanos, false);
                 }
                 world.checks().answered(id, askedNanos, view.lastCommand());
                 world.checks().told(world.scheduler().now(), view.lastCommand());

@@ -8,7 +8,10 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.message.ExtensionCodec;
+import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -17,9 +20,11 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.sim.Deed;
+import io.jangada.testkit.sim.Fault;
 import io.jangada.testkit.sim.HostEvent;
 import io.jangada.testkit.sim.Operations;
 import io.jangada.testkit.sim.state.SimStateMachine;
+import io.jangada.testkit.sim.store.NodeDisk;
 import io.jangada.testkit.sim.world.Counts;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.IOException;
@@ -70,6 +75,11 @@ public final class GroupOnHost {
     private boolean wasListed;
     private boolean wasMember;
     private boolean wasVoter;
+    private boolean hasState;
+
+    /** The state machine whose failed restore has caused the latest restart. */
+    private @Nullable SimStateMachine failedMachine;
+
     private long incarnation;
     /** The run of the host on which the node was started; null if the node was closed. */
     private @Nullable RecordedHost startedOn;
@@ -186,6 +196,10 @@ public final class GroupOnHost {
             return;
         }
         boolean listed = checkReports(running);
+        if (failedMachine == stateMachine && startedOn == running) {
+            running.node(id).orElseThrow().close();
+            stopped();
+        }
         if (goal == Goal.RUNNING && startedOn != running) {
             trace("starts");
             listing = listed ? Listing.LISTED : Listing.UNKNOWN;
@@ -218,6 +232,11 @@ public final class GroupOnHost {
 
     private SimStateMachine newStateMachine() {
         stateMachine = stateMachine.restarted();
+        if (world.plan().has(Fault.SLOW_APPLY)
+                && world.scheduler().now() < world.plan().chaosNanos()
+                && world.chance().chance(0.3)) {
+            stateMachine.failRestores();
+        }
         return stateMachine;
     }
 
@@ -306,15 +325,53 @@ public final class GroupOnHost {
             wasVoter = true;
             hostStats.host(HostEvent.REPLICA_RETURNED, 1);
         }
+        hasState |= status.appliedIndex() > 0;
         if (watch.observe(status)) {
             host.reportCriticalMoment();
+            checkAddresses();
+            group.checkNewVoters(membership);
         }
+    }
+
+    /** The transport tries all addresses that it gets, so that of one group must not hide that of another. */
+    private void checkAddresses() {
+        for (GroupOnHost replica : host.replicas()) {
+            RaftStatus last = replica.watch.last();
+            if (last == null || (replica != this && host.isInTurn(replica.id))) {
+                continue;
+            }
+            last.currentMembership().info().forEach((node, member) -> {
+                if (host.addresses().values().stream()
+                        .noneMatch(given -> given.infoOf(node).address().equals(member.address()))) {
+                    replica.fail("HostAddresses", "cannot reach host " + node + " at " + member.address());
+                }
+            });
+        }
+    }
+
+    /** Returns whether this replica has joined, and its state machine has not got any state yet. */
+    boolean awaitsState() {
+        return initial.isNone() && !hasState;
     }
 
     /** Reports a node that has stopped itself, unless a fault of the disk explains that. */
     void failed(NodeStatus status) {
-        if (!host.restartsAfter(status.failure())) {
+        if (NodeDisk.mentions(status.failure(), SimStateMachine.FAILED_RESTORE)) {
+            restartLater();
+        } else if (!host.restartsAfter(status.failure())) {
             fail("NoFailure", "has failed: " + status.failure());
+        }
+    }
+
+    private void restartLater() {
+        if (failedMachine != stateMachine) {
+            failedMachine = stateMachine;
+            hostStats.host(HostEvent.RESTORE_FAILED, 1);
+            watch.stopped();
+            world.scheduler()
+                    .after(
+                            world.chance().exponential(3 * world.plan().timing().electionTimeoutMaxNanos()),
+                            this::update);
         }
     }
 
@@ -326,6 +383,8 @@ public final class GroupOnHost {
 
     void sent(Message message) {
         world.checks().sent(message);
+        world.reads().sent(message);
+        hasState |= message instanceof HeartbeatResponse response && response.appliedIndex() != 0;
         NodeId self = host.id();
         RaftStatus last = watch.last();
         // Members of further groups have equal priorities, and no client transfers their leadership.
@@ -339,6 +398,7 @@ public final class GroupOnHost {
 
     void received(Message message) {
         world.checks().received(message);
+        hostStats.host(HostEvent.MOVE_REPORTED, ExtensionCodec.decode(message) instanceof MovedNotice ? 1 : 0);
     }
 
     /** Counts a stray copy of a message that was sent at this time. */

@@ -154,9 +154,11 @@ final class HostProcess implements HostEnvironment {
     }
 
     /** Returns the delay of a turn of a further group. */
-    private long delayNanos(Part part) {
+    private long delayNanos(Part part, GroupOnHost replica) {
         FaultPlan.DiskWeather disk = world.plan().disk();
-        if (part == Part.APPLY && stalls(HostEvent.APPLY_STALLED, disk.applyStallProbability())) {
+        // The first restore or replay of a new member is often slow.
+        if (part == Part.APPLY
+                && stalls(HostEvent.APPLY_STALLED, disk.applyStallProbability() * (replica.awaitsState() ? 30 : 1))) {
             return chance.exponential(disk.stallNanos());
         }
         boolean usesDisk = part == Part.SNAPSHOT || part == Part.BACKGROUND;
@@ -183,7 +185,7 @@ final class HostProcess implements HostEnvironment {
             Runner runner = new Runner(
                     node.workers().get(List.of(Part.values()).indexOf(part)),
                     new Pause.Task(replica.groupId(), part),
-                    () -> delayNanos(part),
+                    () -> delayNanos(part, replica),
                     isRunning,
                     observation);
             runners.addFirst(runner);

@@ -1,6 +1,7 @@
 package io.jangada.testkit.sim.node;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.TriesAddresses;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
@@ -19,6 +20,7 @@ import java.util.function.Predicate;
  * The transport of a simulated host. It counts a group as idle if its leader has stopped sending messages while the
  * host continues to send heartbeats.
  */
+@TriesAddresses
 final class IdleDetector implements Transport {
     /** A leader that is not idle sends a message in each interval. */
     private static final int SILENT_INTERVALS = 3;

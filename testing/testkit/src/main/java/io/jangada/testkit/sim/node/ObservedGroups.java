@@ -9,6 +9,7 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
+import io.jangada.node.SharedTransport;
 import io.jangada.transport.PeerFrames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,7 +54,10 @@ record ObservedGroups(SimHost host, Transport network) implements Transport {
 
     @Override
     public void members(GroupId group, Membership membership) {
-        network.members(group, membership);
+        host.addresses().put(group, membership);
+        if (group.equals(SharedTransport.HOST_GROUP)) {
+            network.members(group, membership);
+        }
     }
 
     @Override

@@ -128,7 +128,10 @@ public final class SimApplication {
         repeat(Activity.RECONFIGURATION, 2, maintenance::reconfigure);
         repeat(Activity.EXPORTS, 8, maintenance::export);
         repeat(Activity.RESTORES, 8, restores::save);
-        repeat(Activity.RESTORES, 4, process -> ifSupported(leaderOr(process), restores::restore));
+        repeat(
+                Activity.RESTORES,
+                4,
+                process -> ifSupported(leaderOr(process), leader -> restores.restore(leader, sessions::addForeignTo)));
         repeat(Activity.CLOSES, 10, this::closeAndRestart);
         repeat(Activity.CLOSES, 10, process -> transferAndClose(leaderOr(process)));
     }

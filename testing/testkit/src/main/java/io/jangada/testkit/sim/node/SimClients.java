@@ -222,6 +222,7 @@ public final class SimClients {
                 count(level);
                 if (ledTerm > 0 && node.ledTerm() == ledTerm) {
                     world.checks().answersRead(node.id(), ledTerm, latestTerm);
+                    world.reads().confirmed(node.id(), ledTerm, asked, level == ReadLevel.LEASE);
                 }
                 world.checks().answered(node.id(), asked, view.lastCommand());
                 world.checks().told(world.scheduler().now(), view.lastCommand());

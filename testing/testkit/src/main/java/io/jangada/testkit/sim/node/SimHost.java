@@ -8,8 +8,8 @@ import io.jangada.api.GroupId;
 import io.jangada.api.HostStatus;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.storage.SharedLog;
 import io.jangada.storage.SharedLogUsage;
 import io.jangada.storage.SharedLogView;
 import io.jangada.testkit.check.SafetyViolation;
@@ -24,7 +24,6 @@ import io.jangada.testkit.sim.world.DriftingClock;
 import io.jangada.testkit.sim.world.Pause;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,11 +36,6 @@ import org.jspecify.annotations.Nullable;
  * starts, pauses and stops with that node, which shares its log, its transport and its heartbeats.
  */
 public final class SimHost {
-    /** More than the groups that each table of a shared log lists. */
-    private static final int CROWD = 70;
-
-    private static final long FIRST_OF_CROWD = 1_000;
-
     /** The program that uses a host. */
     public interface User {
         /** Called after each start of the host. */
@@ -61,8 +55,8 @@ public final class SimHost {
     /** The latest replica of each further group, including removed ones. */
     private final Map<GroupId, GroupOnHost> replicas = new LinkedHashMap<>();
 
-    /** The groups in the log that never run. */
-    private final List<GroupId> crowd = new ArrayList<>();
+    private final PassiveGroups passive;
+    private final Map<GroupId, Membership> addresses = new LinkedHashMap<>();
 
     private @Nullable Run run;
     private @Nullable User user;
@@ -77,6 +71,7 @@ public final class SimHost {
         this.world = world;
         this.clock = clock;
         this.chance = world.chance().fork("host " + id);
+        this.passive = new PassiveGroups(world, this);
     }
 
     public static String addressOf(NodeId host) {
@@ -130,6 +125,7 @@ public final class SimHost {
      */
     SharedLogView start(LongFunction<Transport> network, Pause pause, SimProcess.Factory factory) throws IOException {
         HostProcess process = new HostProcess(world, this, clock, pause, chance);
+        addresses.clear();
         Coverage coverage = world.stats().coverage();
         IdleDetector[] transport = new IdleDetector[1];
         RaftHost host = configure(RecordedHost.of(null, coverage).builder())
@@ -142,8 +138,10 @@ public final class SimHost {
                 .start();
         run = new Run(RecordedHost.of(host, coverage), process, transport[0]);
         failed = false;
-        checkCrowd(process.log());
-        addCrowd(process.log());
+        passive.started(process.log());
+        if (passive.isCrowded()) {
+            writeCrowdLater(process);
+        }
         if (user != null) {
             user.started(this);
         }
@@ -157,34 +155,36 @@ public final class SimHost {
             builder.memoryLimit(8L * limits.maxCommandBytes());
         }
         return builder.self(id, addressOf(id))
+                .cluster(PassiveGroups.CLUSTER)
                 .timing(world.plan().timing())
                 .limits(limits)
                 .segmentBytes((int) chance.between(32 << 10, 96 << 10));
     }
 
-    /** Sometimes adds empty groups to a new log, more often if it will be damaged. They never run. */
-    private void addCrowd(SharedLog log) throws IOException {
-        if (log.groups().isEmpty() && chance.chance(world.plan().decay().kinds().isEmpty() ? 0.015 : 0.1)) {
-            world.stats().host(HostEvent.CROWDED_LOG, 1);
-            for (int number = 0; number < CROWD; number++) {
-                GroupId group = new GroupId(FIRST_OF_CROWD + number);
-                log.open(group, folders().open(group)).close();
-                folders().delete(group);
-                crowd.add(group);
+    private void writeCrowdLater(HostProcess process) {
+        world.scheduler().after(1 + chance.exponential(world.plan().timing().electionTimeoutMinNanos()), () -> {
+            if (run == null || run.process() != process || !world.damagedNodes().isOpen()) {
+                return;
             }
-        }
+            if (running() != null && !node.isInTurn() && !node.disk().mayFail()) {
+                try {
+                    passive.write();
+                    passive.checkTables();
+                } catch (IOException e) {
+                    world.checks().report(new SafetyViolation("NoFailure", "the log of host " + id + " fails: " + e));
+                }
+            }
+            writeCrowdLater(process);
+        });
     }
 
-    private void checkCrowd(SharedLog log) {
-        if (!isWiped() && !log.groups().containsAll(crowd)) {
-            String message = "the log of host " + id + " has lost groups, and has only " + log.groups();
-            world.checks().report(new SafetyViolation("HostCatalog", message));
-        }
-    }
-
-    /** Returns whether the log has so many groups that most of its tables list only a part of them. */
     boolean isCrowded() {
-        return !crowd.isEmpty();
+        return passive.isCrowded();
+    }
+
+    /** Returns the memberships that the host has passed to its transport. */
+    Map<GroupId, Membership> addresses() {
+        return addresses;
     }
 
     /** Returns the transport of the running host for the checked node. */
@@ -306,6 +306,7 @@ public final class SimHost {
                 ending.host().close();
             } else if (powerFailure && user != null) {
                 user.beforePowerFailure(this);
+                passive.convertInPowerFailure(ending.process().log());
             }
         }
         countWork();
@@ -331,6 +332,8 @@ public final class SimHost {
         if (run != null) {
             HostStatus.Memory memory = run.host().status().memory();
             world.stats().host(HostEvent.MEMORY_EXHAUSTED, memory.rejectedRequests() + memory.droppedMessages());
+            boolean compacted = !folders().open(SimFolders.CATALOG).list().contains("0000000000000001.log");
+            world.stats().host(HostEvent.GROUP_LIST_COMPACTED, compacted ? 1 : 0);
             SharedLogUsage usage = run.process().log().usage();
             world.stats().host(HostEvent.SEGMENT_RECLAIMED, usage.removedSegments());
             world.stats().host(HostEvent.RECORD_MOVED, usage.movedRecords());

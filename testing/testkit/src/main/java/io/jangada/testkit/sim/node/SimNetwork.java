@@ -242,6 +242,7 @@ public final class SimNetwork {
     private void send(GroupId group, Message message) {
         if (isChecked(group)) {
             world.checks().sent(message);
+            world.reads().sent(message);
             if (world.plan().has(Activity.LEASE_READS)) {
                 world.checks()
                         .check(() -> leases.sent(message, world.scheduler().now()));

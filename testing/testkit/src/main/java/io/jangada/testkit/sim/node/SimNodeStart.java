@@ -108,6 +108,9 @@ final class SimNodeStart {
                 .filter(GroupOnHost::hasData)
                 .forEach(replica -> groups.put(replica.groupId(), replica.world()));
         boolean sharesLog = world.plan().has(Activity.HOSTS);
+        if (sharesLog) {
+            world.stats().host(HostEvent.GROUP_LIST_DAMAGED, disk.damageCatalog() ? 1 : 0);
+        }
         if (sharesLog
                 && groups.values().stream().allMatch(this::mayDamage)
                 && !decay(SimFolders.SHARED_LOG).isEmpty()) {

@@ -1,14 +1,22 @@
 package io.jangada.testkit.sim.node;
 
 import io.jangada.api.RaftNode;
+import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Backup;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SnapshotMeta;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.LogOptions;
 import io.jangada.storage.PortableSnapshot;
+import io.jangada.storage.SegmentedLog;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.testkit.check.RestorePromises;
 import io.jangada.testkit.history.HistoryRecorder;
 import io.jangada.testkit.history.RegisterModel;
@@ -24,12 +32,14 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,8 +97,12 @@ public final class SimRestores {
         }
     }
 
-    /** Restores one of the backups at this node. */
-    public void restore(ObservedProcess process) {
+    /**
+     * Restores one of the backups at this node.
+     *
+     * @param addsForeignSessions gives a state the sessions of another group, and returns whether it has
+     */
+    public void restore(ObservedProcess process, Predicate<SimStateMachine> addsForeignSessions) {
         if (saved.isEmpty()) {
             save(process);
             return;
@@ -104,7 +118,9 @@ public final class SimRestores {
         long timeoutNanos = world.plan().timing().electionTimeoutMaxNanos();
         Duration timeout =
                 Duration.ofNanos(1 + chance.exponential(chance.chance(0.3) ? timeoutNanos / 4 : 3 * timeoutNanos));
-        Source source = new Source(process, call, backup.exported().toByteArray(), defect, timeout);
+        boolean foreign = intact && chance.chance(0.5) && addsForeignSessions.test(backup.state());
+        byte[] bytes = foreign ? export(backup.state()) : backup.exported().toByteArray();
+        Source source = new Source(process, call, bytes, defect, timeout);
         CompletableFuture<Long> result = process.restore(source, source, timeout);
         List<Integer> writes = intact ? recordWrites(backup.state()) : List.of();
         process.expectEnd("restore with the defect " + defect, result, timeout);
@@ -112,10 +128,26 @@ public final class SimRestores {
             source.ended = true;
             if (failure == null) {
                 succeeded(call, index, writes);
+                world.stats().deed(Deed.FOREIGN_SESSION_RESTORED, foreign ? 1 : 0);
             } else {
                 failed(process, call, SimClients.causeOf(failure), defect, writes);
             }
         });
+    }
+
+    private byte[] export(SimStateMachine state) {
+        LogOptions options = LogOptions.DEFAULT.withSegmentBytes(16 << 10).deterministic(1);
+        try (SegmentedLog log = SegmentedLog.open(
+                        new MemoryDisk(), new LogIdentity(PassiveGroups.CLUSTER, NodeId.of(1)), options);
+                SnapshotFiles store = SnapshotFiles.open(log, SnapshotOptions.DEFAULT);
+                StateSnapshot content = state.snapshot().orElseThrow();
+                InputStream in = PortableSnapshot.export(
+                        store,
+                        store.take(1, 1, new MembershipAt(0, world.roster().initial()), content))) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**

@@ -12,6 +12,7 @@ import io.jangada.testkit.sim.Deed;
 import io.jangada.testkit.sim.SimRandom;
 import io.jangada.testkit.sim.state.SimCommand;
 import io.jangada.testkit.sim.state.SimCommand.Kind;
+import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,8 @@ final class SimSessions implements Proposer<String>, SessionClock {
      * @param open the commands in progress, in order
      * @param unknown the commands that have ended with an unknown outcome
      */
-    private record Client(Session<String> session, Duration deadline, List<Long> open, List<Long> unknown) {}
+    private record Client(
+            Session<String> session, Duration deadline, List<Long> open, List<Long> unknown, List<Long> all) {}
 
     private final SimWorld world;
     private final SimRandom chance;
@@ -65,6 +67,36 @@ final class SimSessions implements Proposer<String>, SessionClock {
         }
     }
 
+    /**
+     * Gives a state the sessions of another group. One has the id of an open session, and the result of its next command.
+     *
+     * @return false if no session is open
+     */
+    boolean addForeignTo(SimStateMachine state) {
+        if (clients.isEmpty()) {
+            return false;
+        }
+        Client client = chance.pick(clients);
+        long lagMillis = chance.chance(0.5) ? 0 : chance.between(0, epochMillis());
+        state.sessions()
+                .replaceByForeign(
+                        client.session().id(), client.all().size() + 1L, new SessionClock() {
+                            @Override
+                            public long epochMillis() {
+                                return SimSessions.this.epochMillis() - lagMillis;
+                            }
+
+                            @Override
+                            public long nanoTime() {
+                                return world.scheduler().now();
+                            }
+
+                            @Override
+                            public void after(long delayNanos, Runnable task) {}
+                        });
+        return true;
+    }
+
     /** Closes all sessions, so that their keep-alives end. */
     void stop() {
         stopped = true;
@@ -85,7 +117,8 @@ final class SimSessions implements Proposer<String>, SessionClock {
             if (session != null && stopped) {
                 session.close();
             } else if (session != null) {
-                clients.add(new Client(session, options.deadline(), new ArrayList<>(), new ArrayList<>()));
+                clients.add(new Client(
+                        session, options.deadline(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
             }
         });
     }
@@ -94,6 +127,7 @@ final class SimSessions implements Proposer<String>, SessionClock {
         byte[] command = proposals.next(Kind.NOTE, 0, new byte[chance.below(16)]);
         long serial = SimCommand.decode(command).serial();
         client.open().add(serial);
+        client.all().add(serial);
         long oldestOpen = client.open().get(0);
         List<Long> unknownBefore =
                 client.unknown().stream().filter(ended -> ended < oldestOpen).toList();

@@ -31,6 +31,7 @@ final class StatusWatch {
 
     /** Records that the process has stopped. */
     void stopped() {
+        world.reads().stopped(id);
         last = null;
         removed = false;
     }
@@ -39,6 +40,7 @@ final class StatusWatch {
     boolean observe(NodeStatus status) {
         RaftStatus now = status.raft();
         world.checks().observed(now, status.appliedIndex());
+        world.checks().check(() -> world.reads().observed(now));
         if (now.damage().isNone() && world.damagedNodes().repaired(id, now.firstIndex() - 1)) {
             world.stats().harm(Harm.REPAIRED, 1);
             world.trace().on(id, 8, () -> "REPAIRED");

@@ -4,7 +4,10 @@ import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
 import io.jangada.session.DurableStateMachine;
 import io.jangada.session.ResultCodec;
+import io.jangada.session.Session;
+import io.jangada.session.SessionClock;
 import io.jangada.session.SessionLimits;
+import io.jangada.session.SessionOptions;
 import io.jangada.session.SessionReply;
 import io.jangada.session.SessionStateMachine;
 import io.jangada.testkit.check.Digest;
@@ -27,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongBinaryOperator;
 
 /**
@@ -74,6 +78,30 @@ public final class SimSessionTable {
     /** Returns the reply to the command at this index, which this process has applied. */
     public SessionReply<String> replyAt(long index) {
         return Objects.requireNonNull(replies.get(index), "the reply to a session command");
+    }
+
+    /**
+     * Replaces the table by that of another group, in which a client has had these commands in a session with this id.
+     */
+    public void replaceByForeign(long id, long commands, SessionClock clock) {
+        SessionStateMachine<String> foreign = new SessionStateMachine<>(
+                new Executor() {
+                    @Override
+                    public String apply(long index, long term, byte[] command) {
+                        return "0";
+                    }
+                },
+                ResultCodec.TEXT,
+                limits(world));
+        Session<String> session = Session.<String>open(
+                        command -> CompletableFuture.completedFuture(foreign.apply(id, 1, command)),
+                        SessionOptions.DEFAULT,
+                        clock)
+                .join();
+        for (long left = commands; left > 0; left--) {
+            session.submit(new byte[0]).join();
+        }
+        table = foreign;
     }
 
     /** Passes the changes of a batch to the records. */

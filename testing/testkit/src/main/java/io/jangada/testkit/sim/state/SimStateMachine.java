@@ -40,6 +40,8 @@ public sealed class SimStateMachine implements StateMachine<Long> {
     /** The result of a query. */
     public record View(String value, long lastCommand, long digest) {}
 
+    public static final String FAILED_RESTORE = "simulated failure of a restore";
+
     private final NodeId node;
     private final SimWorld world;
     private final SafetyChecks checks;
@@ -57,6 +59,7 @@ public sealed class SimStateMachine implements StateMachine<Long> {
     private BitSet serials = new BitSet();
     private long digest;
     private long lastIndex;
+    private boolean failsRestores;
 
     /** Creates a state machine with empty storage. */
     public SimStateMachine(NodeId node, SimWorld world) {
@@ -79,6 +82,11 @@ public sealed class SimStateMachine implements StateMachine<Long> {
         return world.plan().has(Activity.BATCHING_STATE)
                 ? new Batching(node, world, store)
                 : new SimStateMachine(node, world, store);
+    }
+
+    /** Makes each restore of this object fail. */
+    public void failRestores() {
+        failsRestores = true;
     }
 
     /** Loads the stored state. If a wrapper hides this method, the state machine is in memory, as its node assumes. */
@@ -253,6 +261,9 @@ public sealed class SimStateMachine implements StateMachine<Long> {
 
     @Override
     public void restore(long index, long term, InputStream state) throws IOException {
+        if (failsRestores) {
+            throw new IOException(FAILED_RESTORE);
+        }
         store.changing();
         decode(index, term, state, false);
         batchApplied(index, term);

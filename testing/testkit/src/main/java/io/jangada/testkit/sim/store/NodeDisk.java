@@ -8,6 +8,7 @@ import io.jangada.storage.LogOptions;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SnapshotOptions;
 import io.jangada.testkit.disk.FailedForce;
+import io.jangada.testkit.disk.Sector;
 import io.jangada.testkit.disk.SimDisk;
 import io.jangada.testkit.disk.Survival;
 import io.jangada.testkit.sim.Activity;
@@ -83,6 +84,18 @@ public final class NodeDisk {
         hasDamagedSnapshots |=
                 folder.equals(GroupId.FIRST) && damage.stream().anyMatch(DiskDamager.DamagedSector::mayHitSnapshots);
         return damage;
+    }
+
+    /** Sometimes overwrites one sector of the list of groups of a host. Returns whether it has. */
+    public boolean damageCatalog() throws IOException {
+        SimDisk catalog = folders.open(SimFolders.CATALOG);
+        List<String> files =
+                catalog.list().stream().filter(name -> name.endsWith(".log")).toList();
+        if (!catalog.list().contains("IDENTITY") || chance.chance(0.5)) {
+            return false;
+        }
+        List<Sector> sectors = catalog.sectors(chance.pick(files));
+        return !sectors.isEmpty() && catalog.decay().corrupt(chance.pick(sectors), new Random(chance.next()));
     }
 
     /** Returns whether damage may have hit a snapshot on this disk at any time. */

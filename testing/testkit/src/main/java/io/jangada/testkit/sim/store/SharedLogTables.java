@@ -6,6 +6,8 @@ import io.jangada.testkit.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -42,6 +44,23 @@ public final class SharedLogTables {
         return tables.stream()
                 .filter(table -> from > COMPLETE && table.from() == COMPLETE && table.sequence() + 1 >= from)
                 .toList();
+    }
+
+    /** Erases the last segment between its first table and its latest one. Returns false if it has no two tables. */
+    public static boolean eraseBeforeLatest(SimDisk disk) throws IOException {
+        String last = disk.list().stream()
+                .filter(file -> file.endsWith(".log"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        List<Table> tables = new ArrayList<>();
+        addTables(disk, last, tables);
+        if (tables.size() < 2) {
+            return false;
+        }
+        byte[] bytes = disk.contents(last);
+        Arrays.fill(bytes, tables.get(0).end(), tables.get(tables.size() - 1).start(), (byte) 0);
+        disk.replace(last, bytes);
+        return true;
     }
 
     private static void addTables(SimDisk disk, String file, List<Table> tables) throws IOException {

@@ -18,7 +18,8 @@ public record SimWorld(
         Counts stats,
         SimRandom chance,
         DamagedNodes damagedNodes,
-        CriticalMoments criticalMoments) {
+        CriticalMoments criticalMoments,
+        ReadQuorums reads) {
 
     /** Creates the world of a new simulation. */
     public static SimWorld of(long seed, FaultPlan plan, boolean keepTrace) {
@@ -34,7 +35,8 @@ public record SimWorld(
                 new Counts(),
                 chance,
                 new DamagedNodes(),
-                new CriticalMoments());
+                new CriticalMoments(),
+                new ReadQuorums(scheduler, plan));
     }
 
     /** Returns the world of a further group on the hosts of this one. Its violations count for this world. */
@@ -53,6 +55,7 @@ public record SimWorld(
                 new Counts(),
                 own,
                 new DamagedNodes(),
-                new CriticalMoments());
+                new CriticalMoments(),
+                new ReadQuorums(scheduler, plan));
     }
 }

@@ -1,0 +1,117 @@
+package io.jangada.testkit.sim.world;
+
+import io.jangada.core.RaftStatus;
+import io.jangada.core.message.AppendResponse;
+import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.Message;
+import io.jangada.core.message.ReadIndexRequest;
+import io.jangada.core.message.ReadIndexResponse;
+import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.testkit.check.Majority;
+import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.sim.FaultPlan;
+import io.jangada.testkit.sim.Scheduler;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks each read that a leader confirms against the responses of the voters (§8, thesis §6.4). A majority of each
+ * part of a membership must have answered a heartbeat since the read began. For a lease, that majority must still have
+ * been bound by a response.
+ */
+public final class ReadQuorums {
+    private record Follower(NodeId leader, long term, NodeId node) {}
+
+    private record Request(NodeId from, long id) {}
+
+    /** A confirmed read, with the nodes that had followed its leader recently enough. */
+    private record Confirmation(NodeId leader, long askedNanos, Set<NodeId> followers) {}
+
+    private final Scheduler scheduler;
+    private final long promiseNanos;
+    private final Map<Follower, Long> heartbeatAtNanos = new HashMap<>();
+    private final Map<Follower, Long> responseAtNanos = new HashMap<>();
+    private final Map<Request, Long> askedAtNanos = new HashMap<>();
+    private final Set<NodeId> nodes = new TreeSet<>();
+
+    /** The memberships of each node, by the time at which it has first reported them. */
+    private final Map<NodeId, TreeMap<Long, Membership>> memberships = new HashMap<>();
+
+    /** The reads that wait for the next status of their leader, which can show a new membership. */
+    private final List<Confirmation> unchecked = new ArrayList<>();
+
+    ReadQuorums(Scheduler scheduler, FaultPlan plan) {
+        this.scheduler = scheduler;
+        long timeoutNanos = plan.timing().electionTimeoutMinNanos();
+        this.promiseNanos = timeoutNanos + timeoutNanos / 500_000 * plan.clockDriftPpm();
+    }
+
+    /** Records that a message leaves its sender. */
+    public void sent(Message message) {
+        if (message instanceof HeartbeatResponse
+                || message instanceof AppendResponse
+                || message instanceof SnapshotResponse) {
+            Follower follower = new Follower(message.to(), message.term(), message.from());
+            nodes.add(message.from());
+            responseAtNanos.put(follower, scheduler.now());
+            if (message instanceof HeartbeatResponse) {
+                heartbeatAtNanos.put(follower, scheduler.now());
+            }
+        } else if (message instanceof ReadIndexRequest request && request.term() > 0) {
+            askedAtNanos.putIfAbsent(new Request(request.from(), request.requestId()), scheduler.now());
+        } else if (message instanceof ReadIndexResponse response && response.confirmed()) {
+            Long askedNanos = askedAtNanos.get(new Request(response.to(), response.requestId()));
+            if (askedNanos != null) {
+                confirmed(response.from(), response.term(), askedNanos, false);
+            }
+        }
+    }
+
+    /** Records that the leader of a term has confirmed a read that began at this time. */
+    public void confirmed(NodeId leader, long term, long askedNanos, boolean byLease) {
+        Set<NodeId> followers = new TreeSet<>(Set.of(leader));
+        for (NodeId node : nodes) {
+            Long atNanos = (byLease ? responseAtNanos : heartbeatAtNanos).get(new Follower(leader, term, node));
+            if (atNanos != null && atNanos + (byLease ? promiseNanos : 0) >= askedNanos) {
+                followers.add(node);
+            }
+        }
+        unchecked.add(new Confirmation(leader, askedNanos, followers));
+    }
+
+    /** Records the status of a node, and checks the reads that it has confirmed. */
+    public void observed(RaftStatus status) {
+        TreeMap<Long, Membership> known = memberships.computeIfAbsent(status.self(), node -> new TreeMap<>());
+        if (known.isEmpty() || !known.lastEntry().getValue().equals(status.currentMembership())) {
+            known.put(scheduler.now(), status.currentMembership());
+        }
+        for (Confirmation read : unchecked) {
+            if (read.leader().equals(status.self())) {
+                Collection<Membership> inForce = known.tailMap(
+                                Objects.requireNonNullElse(known.lowerKey(read.askedNanos()), 0L))
+                        .values();
+                if (inForce.stream().noneMatch(membership -> Majority.of(membership, read.followers()))) {
+                    throw new SafetyViolation(
+                            "ReadQuorums",
+                            "node " + read.leader() + " confirms a read of " + read.askedNanos() + " ns, but only "
+                                    + read.followers() + " are known to follow it, in " + inForce);
+                }
+            }
+        }
+        unchecked.removeIf(read -> read.leader().equals(status.self()));
+    }
+
+    /** Discards the reads of a stopped node, whose last membership is unknown. */
+    public void stopped(NodeId node) {
+        unchecked.removeIf(read -> read.leader().equals(node));
+    }
+}
