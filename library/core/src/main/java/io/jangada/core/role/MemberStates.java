@@ -39,7 +39,7 @@ final class MemberStates {
     }
 
     void observe(HeartbeatResponse response) {
-        if (!mustReport(response.from())) {
+        if (!isWatched(response.from()) || (response.appliedIndex() < 0 && !mustReport(response.from()))) {
             return;
         }
         // The commit index of a new leader can be outdated.
@@ -55,10 +55,14 @@ final class MemberStates {
                         : new Report(applied, last.due(), last.nextDue(), last.sampledAtNanos()));
     }
 
+    private boolean isWatched(NodeId node) {
+        return context.membership().isLearner(node) || context.priorityOf(node) > context.priorityOf(context.self());
+    }
+
+    /** A report can arrive before the features of its sender. */
     private boolean mustReport(NodeId node) {
-        return context.features().has(node, PeerFeature.APPLIED_INDEX)
-                && (context.membership().isLearner(node)
-                        || context.priorityOf(node) > context.priorityOf(context.self()));
+        return isWatched(node)
+                && (reports.containsKey(node) || context.features().has(node, PeerFeature.APPLIED_INDEX));
     }
 
     /** Returns whether a member has the state. A node before release 0.4.0 reports nothing, and always passes. */

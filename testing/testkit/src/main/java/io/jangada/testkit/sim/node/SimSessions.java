@@ -68,7 +68,8 @@ final class SimSessions implements Proposer<String>, SessionClock {
     }
 
     /**
-     * Gives a state the sessions of another group. One has the id of an open session, and the result of its next command.
+     * Gives a state the sessions of another group. One has the id of an open session, and the result of its next
+     * command.
      *
      * @return false if no session is open
      */
@@ -78,22 +79,20 @@ final class SimSessions implements Proposer<String>, SessionClock {
         }
         Client client = chance.pick(clients);
         long lagMillis = chance.chance(0.5) ? 0 : chance.between(0, epochMillis());
-        state.sessions()
-                .replaceByForeign(
-                        client.session().id(), client.all().size() + 1L, new SessionClock() {
-                            @Override
-                            public long epochMillis() {
-                                return SimSessions.this.epochMillis() - lagMillis;
-                            }
+        state.sessions().replaceByForeign(client.session().id(), client.all().size() + 1L, new SessionClock() {
+            @Override
+            public long epochMillis() {
+                return SimSessions.this.epochMillis() - lagMillis;
+            }
 
-                            @Override
-                            public long nanoTime() {
-                                return world.scheduler().now();
-                            }
+            @Override
+            public long nanoTime() {
+                return world.scheduler().now();
+            }
 
-                            @Override
-                            public void after(long delayNanos, Runnable task) {}
-                        });
+            @Override
+            public void after(long delayNanos, Runnable task) {}
+        });
         return true;
     }
 
