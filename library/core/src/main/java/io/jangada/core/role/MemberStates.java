@@ -16,11 +16,10 @@ final class MemberStates {
     /**
      * The latest report of a member.
      *
-     * @param due the index that it must have applied: the commit index at its first report, and later that of one to
-     *     two election timeouts ago
-     * @param nextDue the commit index at {@code sampledAtNanos}
+     * @param due the commit index at its first report
+     * @param advancedAtNanos the latest time at which it had applied more than before
      */
-    private record Report(long applied, long due, long nextDue, long sampledAtNanos) {
+    private record Report(long applied, long due, long advancedAtNanos) {
         boolean reaches(long index) {
             // A custom transport may not carry the applied index.
             return applied < 0 || applied >= index;
@@ -45,14 +44,23 @@ final class MemberStates {
         // The commit index of a new leader can be outdated.
         long committed = Math.max(startIndex, context.log.commitIndex());
         long applied = response.appliedIndex();
-        Report last = reports.getOrDefault(response.from(), new Report(applied, committed, committed, context.now()));
-        boolean advances =
-                context.now() - last.sampledAtNanos() >= context.config.timing().electionTimeoutMaxNanos();
-        reports.put(
-                response.from(),
-                advances
-                        ? new Report(applied, last.nextDue(), committed, context.now())
-                        : new Report(applied, last.due(), last.nextDue(), last.sampledAtNanos()));
+        Report last = reports.get(response.from());
+        if (last == null) {
+            // One report shows no progress.
+            reports.put(response.from(), new Report(applied, committed, context.now() - timeoutNanos()));
+        } else if (applied > last.applied()) {
+            reports.put(response.from(), new Report(applied, last.due(), context.now()));
+        }
+    }
+
+    private long timeoutNanos() {
+        return context.config.timing().electionTimeoutMaxNanos();
+    }
+
+    /** Under load, even the leader has not applied all committed entries. So progress is enough. */
+    private boolean works(Report report) {
+        return report.reaches(report.due())
+                && (report.reaches(context.log.commitIndex()) || context.now() - report.advancedAtNanos() < timeoutNanos());
     }
 
     private boolean isWatched(NodeId node) {
@@ -68,7 +76,7 @@ final class MemberStates {
     /** Returns whether a member has the state. A node before release 0.4.0 reports nothing, and always passes. */
     boolean hasState(NodeId member) {
         Report report = reports.get(member);
-        return !mustReport(member) || (report != null && report.reaches(report.due()) && isLive.test(member));
+        return !mustReport(member) || (report != null && works(report) && isLive.test(member));
     }
 
     /**
