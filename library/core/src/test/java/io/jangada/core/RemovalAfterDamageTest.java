@@ -6,6 +6,8 @@ import static io.jangada.core.Core.ME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.config.Recovered;
+import io.jangada.core.message.HeartbeatRequest;
+import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.HardState;
@@ -19,9 +21,10 @@ import io.jangada.core.model.TermStart;
 import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A node that has lost its snapshot knows only its configured membership, which does not date its addition. */
+/** A node knows little of its group: it has lost its snapshot, or all members that it knows have left. */
 class RemovalAfterDamageTest {
     @Test
     void onlyALeaderConvincesANodeWithoutItsSnapshotThatItWasRemoved() {
@@ -60,6 +63,24 @@ class RemovalAfterDamageTest {
 
         core.receive(new RemovalReport(A, ME, 4, 14, Source.LEADER));
         assertThat(core.raft.isRemoved()).as("after the answer of the leader").isTrue();
+    }
+
+    @Test
+    void onlyANoticeOfTheSameGroupAddsMembersToAskAndOnlyWithoutALeader() {
+        NodeId later = NodeId.of(4);
+        Core core = Core.recovered(new Recovered(Core.logOf(new HardState(4, NodeId.NONE), Core.LOG), 0), groupOf(7, ME, A));
+        core.receive(new MovedNotice(A, ME, groupOf(8, later)));
+        assertThat(core.raft.knownMembership().members()).containsExactly(ME, A);
+        core.receive(new MovedNotice(A, ME, groupOf(7, later)));
+        assertThat(core.raft.knownMembership().members()).containsExactly(ME, A, later);
+        assertThat(core.raft.isRemoved()).isFalse();
+        core.receive(new HeartbeatRequest(A, ME, 4, 1, 0));
+        core.receive(new MovedNotice(A, ME, groupOf(7, later)));
+        assertThat(core.raft.knownMembership().members()).containsExactly(ME, A);
+    }
+
+    private static Membership groupOf(long identity, NodeId... voters) {
+        return new Membership(List.of(voters), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(), identity);
     }
 
     private static MemberInfo folder(long incarnation) {

@@ -69,10 +69,11 @@ public final class GroupTransport implements Transport {
             @Override
             public void receive(Message message) {
                 Message content = ExtensionCodec.decode(ReplicaMessage.unwrap(message));
-                // A node that is about to found the group must get an answer, especially if it is not a member.
-                if (content instanceof FoundingQuery
-                        || isAboutLaterMembers(content)
-                        || contacts.accepts(message.from())) {
+                if (content instanceof MovedNotice notice) {
+                    // The sender has no row of this group. The core checks the identity.
+                    Membership last = members.withKnownAddresses(notice.members());
+                    receiver.receive(Extensions.formFor(receiver, new MovedNotice(notice.from(), notice.to(), last)));
+                } else if (isForOutsiders(content) || contacts.accepts(message.from())) {
                     leadership.observe(content);
                     receiver.receive(Extensions.formFor(receiver, message));
                 }
@@ -80,10 +81,11 @@ public final class GroupTransport implements Transport {
         });
     }
 
-    /** The senders of these messages have no row here. The core checks that they belong to this group. */
-    private boolean isAboutLaterMembers(Message message) {
-        return message instanceof MovedNotice
-                || (message instanceof RemovalReport && !contacts.membership().isMember(message.from()));
+    /**
+     * A node that is about to found the group must get an answer, especially if it is not a member. A removed node asks later members, whose rows it may not have; the core checks them.
+     */
+    private boolean isForOutsiders(Message message) {
+        return message instanceof FoundingQuery || (message instanceof RemovalReport && !contacts.membership().isMember(message.from()));
     }
 
     @Override

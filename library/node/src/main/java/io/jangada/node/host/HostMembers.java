@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +75,13 @@ public final class HostMembers {
             transport.members(HostHeartbeats.GROUP, Membership.ofVoters(next));
             listener.accept(next.keySet());
         }
+    }
+
+    /** Returns a membership with the addresses that this host uses already, because the given ones can be old. */
+    synchronized Membership withKnownAddresses(Membership old) {
+        SortedMap<NodeId, MemberInfo> info = new TreeMap<>(old.info());
+        info.replaceAll((node, given) -> merged.getOrDefault(node, given));
+        return new Membership(old.voters(), old.learners(), old.outgoing(), old.promotions(), info, old.identity());
     }
 
     private void add(GroupId group, Member member) {
