@@ -37,6 +37,11 @@ final class LogImport {
         // If recovery needs a new segment, a small one is enough.
         LogOptions small = new LogOptions(32 << 10, 4 << 10, 0, options.folderIds(), Runnable::run, 0);
         try (SegmentedLog source = SegmentedLog.open(folder, LogIdentity.of(target.owner()), small)) {
+            // A write to a full disk would fail the log of all groups.
+            long neededBytes = source.liveBytes() + 2L * options.segmentBytes();
+            if (target.usableBytes() < neededBytes) {
+                throw new IOException("Cannot move the log in " + folder.location() + " to " + target.location() + ": that needs " + neededBytes + " bytes, but only " + target.usableBytes() + " are free. Free space there");
+            }
             ReplicaLog replica = target.create(group, source.folder().folderId());
             try {
                 new LogImport(target, source, replica).copy();

@@ -127,8 +127,13 @@ public final class SegmentedLog implements Storage {
     }
 
     SnapshotHome snapshotHome() {
-        Disk forSnapshots = new SnapshotDisk(disk, space.reservedForLog(), failure);
+        Disk forSnapshots = new SnapshotDisk(disk, space.reservedForLog(), () -> Long.MAX_VALUE, failure);
         return new SnapshotHome(forSnapshots, folder, space, random, recovered.firstIndex() - 1);
+    }
+
+    /** Returns the size of all entries. */
+    long liveBytes() {
+        return index.liveBytes();
     }
 
     FolderIdentity folder() {

@@ -344,6 +344,10 @@ public final class SharedLog implements Closeable {
         return options.folderIds();
     }
 
+    long usableBytes() {
+        return files.disk().usableBytes();
+    }
+
     String location() {
         return files.disk().location();
     }

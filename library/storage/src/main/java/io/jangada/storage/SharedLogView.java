@@ -62,7 +62,7 @@ public final class SharedLogView implements Storage {
     }
 
     SnapshotHome snapshotHome() {
-        Disk forSnapshots = new SnapshotDisk(folder, space.reservedForLog(), failure);
+        Disk forSnapshots = new SnapshotDisk(folder, space.reservedForLog(), space::bytesForNewFile, failure);
         return new SnapshotHome(forSnapshots, identity(), space, log.random(), recovered.firstIndex() - 1);
     }
 
@@ -79,7 +79,7 @@ public final class SharedLogView implements Storage {
     @Override
     public StorageSpace space() {
         // So a group that cannot remove its entries rejects commands before the others must.
-        return space.check(replica.index().liveBytes());
+        return space.checkOnHost(replica.index().liveBytes());
     }
 
     @Override

@@ -4,7 +4,6 @@ import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.StateFile;
 import io.jangada.api.StateSnapshot;
-import io.jangada.api.StorageSpace;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
@@ -365,13 +364,8 @@ public final class SnapshotFiles implements SnapshotStore {
         }
     }
 
-    /** On a host, the reserve also keeps the other groups working, so only small snapshots may use it. */
     private long freeBytes() {
-        if (folder.kind() != FolderKind.SHARED) {
-            return disk.usableBytes();
-        }
-        StorageSpace now = space.check();
-        return Math.max(now.reserveBytes() / 16, now.usableBytes() - now.reserveBytes());
+        return folder.kind() == FolderKind.SHARED ? space.bytesForSnapshot() : disk.usableBytes();
     }
 
     private Staged stage(SnapshotRequest piece, IncomingSnapshot into) throws IOException {

@@ -13,7 +13,10 @@ import io.jangada.storage.segment.SpareSegments;
  */
 public final class SpaceMonitor {
     private static final long SEGMENTS = 2;
+    /** The entries of a group add at most this many times the base to its reserve. */
     private static final long EXTRA_RESERVES = 3;
+
+    private static final long SMALL_SNAPSHOTS = 16;
     private static final long MARGINS_PER_RESERVE = 4;
 
     private final Disk disk;
@@ -56,18 +59,36 @@ public final class SpaceMonitor {
 
     /** Measures and returns the current space. Spare segments count as free, because the log reuses them. */
     public StorageSpace check() {
-        return check(0);
+        return check(reserveBytes());
     }
 
-    /** As {@link #check()}, with a reserve that grows by these bytes, to at most four times its size. */
-    public synchronized StorageSpace check(long extraBytes) {
+    private long baseReserveBytes() {
+        return Math.max(minReserveBytes, SEGMENTS * segmentBytes);
+    }
+
+    /** Returns the space that a snapshot on a host may take. Only small ones may use the reserve. */
+    public long bytesForSnapshot() {
+        long base = baseReserveBytes();
+        return Math.max(base / SMALL_SNAPSHOTS, disk.usableBytes() - base);
+    }
+
+    /** Returns the limit for a new file of a snapshot on a host. Below the reserve, only snapshots can free space. */
+    public long bytesForNewFile() {
+        return disk.usableBytes() < baseReserveBytes() ? Long.MAX_VALUE : bytesForSnapshot();
+    }
+
+    /** As {@link #check()} for a group on a host, whose reserve grows with its snapshot and its entries. */
+    public StorageSpace checkOnHost(long entryBytes) {
+        long base = baseReserveBytes();
+        return check(base + snapshotBytes + snapshotBytes / 8 + Math.min(entryBytes / EXTRA_RESERVES, base) * EXTRA_RESERVES);
+    }
+
+    private synchronized StorageSpace check(long reserve) {
         long free = disk.usableBytes();
         if (free == Long.MAX_VALUE) {
             return StorageSpace.UNLIMITED;
         }
         long usable = free + spares.bytes();
-        long reserve = reserveBytes();
-        reserve += Math.min(extraBytes / EXTRA_RESERVES, reserve) * EXTRA_RESERVES;
         level = levelOf(usable, reserve, level);
         return new StorageSpace(disk.location(), usable, reserve, level);
     }

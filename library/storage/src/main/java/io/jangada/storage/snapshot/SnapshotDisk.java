@@ -7,6 +7,7 @@ import io.jangada.storage.disk.ForwardingFile;
 import io.jangada.storage.log.LogFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
 
 /**
  * The disk for snapshots. Its files cannot use the disk space that the next segment of the log needs: a failed snapshot
@@ -17,28 +18,31 @@ import java.nio.ByteBuffer;
  */
 public final class SnapshotDisk extends ForwardingDisk {
     private final long reservedBytes;
+    private final LongSupplier maxFileBytes;
     private final LogFailure logFailure;
 
     /**
      * Creates a view of the disk of a log.
      *
      * @param reservedBytes the space that remains for the log
+     * @param maxFileBytes returns the limit for a file that is created now
      * @param logFailure receives the failure if the folder cannot be synced
      */
-    public SnapshotDisk(Disk disk, long reservedBytes, LogFailure logFailure) {
+    public SnapshotDisk(Disk disk, long reservedBytes, LongSupplier maxFileBytes, LogFailure logFailure) {
         super(disk);
         this.reservedBytes = reservedBytes;
+        this.maxFileBytes = maxFileBytes;
         this.logFailure = logFailure;
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new SnapshotFile(name, super.open(name));
+        return new SnapshotFile(name, super.open(name), Long.MAX_VALUE);
     }
 
     @Override
     public DiskFile create(String name) throws IOException {
-        return new SnapshotFile(name, super.create(name));
+        return new SnapshotFile(name, super.create(name), maxFileBytes.getAsLong());
     }
 
     @Override
@@ -59,10 +63,12 @@ public final class SnapshotDisk extends ForwardingDisk {
 
     private final class SnapshotFile extends ForwardingFile {
         private final String name;
+        private final long maxBytes;
 
-        SnapshotFile(String name, DiskFile file) {
+        SnapshotFile(String name, DiskFile file, long maxBytes) {
             super(file);
             this.name = name;
+            this.maxBytes = maxBytes;
         }
 
         @Override
@@ -72,6 +78,9 @@ public final class SnapshotDisk extends ForwardingDisk {
                 throw new IOException("cannot write " + name + " in " + location() + ": the file system has only "
                         + disk().usableBytes() + " bytes left, and " + reservedBytes
                         + " of them are kept for the log; free space there");
+            }
+            if (position + source.remaining() > maxBytes) {
+                throw new IOException("cannot write " + name + " in " + location() + ": more than " + maxBytes + " bytes would use the reserve of the other groups; free space there");
             }
             super.write(source, position);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
@@ -291,6 +292,31 @@ class SharedLogTest {
         }
         assertThat(asked).containsExactly(GROUP);
         assertThat(small.space().level()).isEqualTo(SpaceLevel.AMPLE);
+    }
+
+    @Test
+    void aGroupReplacesItsSnapshotButLeavesTheReserve() throws IOException {
+        SharedLogRun run = new SharedLogRun(1).open();
+        run.disk.setCapacity(10 << 20);
+        SharedLogView view = run.log().open(GROUP, new MemoryDisk(), 4 << 20);
+        MembershipAt members = new MembershipAt(1, Membership.ofVoters(NodeId.of(2)));
+        try (SnapshotFiles snapshots = SnapshotFiles.open(view, SnapshotOptions.DEFAULT, 0)) {
+            assertThatThrownBy(() -> snapshots.take(1, 1, members, StateSnapshot.of(new byte[7 << 20]))).hasMessageContaining("reserve of the other groups");
+            snapshots.take(1, 1, members, StateSnapshot.of(new byte[5 << 20]));
+            assertThat(view.space().level()).isEqualTo(SpaceLevel.AMPLE);
+            assertThat(snapshots.stage(firstPieceOf(5 << 20)).outcome()).isEqualTo(SnapshotOutcome.WANTS_MORE);
+        }
+    }
+
+    @Test
+    void aLogThatCannotFitIsNotConverted() throws IOException {
+        SimDisk folder = new SimDisk("group");
+        writeDamagedLog(folder, new Random(3));
+        SharedLogRun run = new SharedLogRun(1).open();
+        run.disk.setCapacity(1);
+        assertThatThrownBy(() -> run.log().open(GROUP, folder)).hasMessageContaining("Free space there");
+        run.disk.setCapacity(10 << 20);
+        assertThat(run.log().open(GROUP, folder).incarnation()).isEqualTo(42);
     }
 
     private static SnapshotRequest firstPieceOf(long snapshotBytes) {
