@@ -95,7 +95,11 @@ final class CatalogLog implements Closeable {
     private void fillGaps(Map<Long, byte[]> entries) throws IOException {
         Map<Long, byte[]> twins = new HashMap<>();
         // After a rollback, entries of release 0.3.0 can have taken the place of twins that were never written.
-        long lastOld = entries.entrySet().stream().filter(entry -> entry.getValue().length < ENTRY_BYTES).mapToLong(Map.Entry::getKey).max().orElse(0);
+        long lastOld = entries.entrySet().stream()
+                .filter(entry -> entry.getValue().length < ENTRY_BYTES)
+                .mapToLong(Map.Entry::getKey)
+                .max()
+                .orElse(0);
         entries.forEach((index, payload) -> {
             if (hasTwin(payload) && (index > lastOld || index + toTwin(payload) < lastOld)) {
                 int toFiller = ByteBuffer.wrap(payload).getInt(LISTING_BYTES + Integer.BYTES);

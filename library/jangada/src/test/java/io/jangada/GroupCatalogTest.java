@@ -239,7 +239,13 @@ class GroupCatalogTest {
     void anUnfinishedCompactionDoesNotUndoAReturnUnderTheReleasedVersion() throws IOException {
         try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
             // The twin of the removal would be entry 4, and its filler entry 3.
-            byte[] removal = ByteBuffer.allocate(28).putLong(MOVES.value()).putLong(0).putInt(1).putInt(3).putInt(2).array();
+            byte[] removal = ByteBuffer.allocate(28)
+                    .putLong(MOVES.value())
+                    .putLong(0)
+                    .putInt(1)
+                    .putInt(3)
+                    .putInt(2)
+                    .array();
             List<Entry> entries = List.of(Entry.command(1, 1, removal), released(2, MOVES, 7));
             log.write(new WriteBatch(1, new HardState(1, NodeId.NONE), WriteBatch.KEEP_ALL, entries));
             log.sync();

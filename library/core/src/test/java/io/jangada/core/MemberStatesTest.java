@@ -49,7 +49,13 @@ class MemberStatesTest {
         for (long end = core.now + millis * MS; core.now < end; ) {
             for (Message sent : core.timeOut().messages()) {
                 if (sent instanceof HeartbeatRequest request) {
-                    core.receive(new HeartbeatResponse(sent.to(), ME, 5, request.round(), core.raft.status().lastIndex(), applied));
+                    core.receive(new HeartbeatResponse(
+                            sent.to(),
+                            ME,
+                            5,
+                            request.round(),
+                            core.raft.status().lastIndex(),
+                            applied));
                 }
             }
         }

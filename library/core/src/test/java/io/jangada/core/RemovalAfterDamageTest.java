@@ -68,7 +68,8 @@ class RemovalAfterDamageTest {
     @Test
     void onlyANoticeOfTheSameGroupAddsMembersToAskAndOnlyWithoutALeader() {
         NodeId later = NodeId.of(4);
-        Core core = Core.recovered(new Recovered(Core.logOf(new HardState(4, NodeId.NONE), Core.LOG), 0), groupOf(7, ME, A));
+        Core core = Core.recovered(
+                new Recovered(Core.logOf(new HardState(4, NodeId.NONE), Core.LOG), 0), groupOf(7, ME, A));
         core.receive(new MovedNotice(A, ME, groupOf(8, later)));
         assertThat(core.raft.knownMembership().members()).containsExactly(ME, A);
         core.receive(new MovedNotice(A, ME, groupOf(7, later)));

@@ -40,7 +40,9 @@ final class LogImport {
             // A write to a full disk would fail the log of all groups.
             long neededBytes = source.liveBytes() + 2L * options.segmentBytes();
             if (target.usableBytes() < neededBytes) {
-                throw new IOException("Cannot move the log in " + folder.location() + " to " + target.location() + ": that needs " + neededBytes + " bytes, but only " + target.usableBytes() + " are free. Free space there");
+                throw new IOException("Cannot move the log in " + folder.location() + " to " + target.location()
+                        + ": that needs " + neededBytes + " bytes, but only " + target.usableBytes()
+                        + " are free. Free space there");
             }
             ReplicaLog replica = target.create(group, source.folder().folderId());
             try {

@@ -60,7 +60,8 @@ final class MemberStates {
     /** Under load, even the leader has not applied all committed entries. So progress is enough. */
     private boolean works(Report report) {
         return report.reaches(report.due())
-                && (report.reaches(context.log.commitIndex()) || context.now() - report.advancedAtNanos() < timeoutNanos());
+                && (report.reaches(context.log.commitIndex())
+                        || context.now() - report.advancedAtNanos() < timeoutNanos());
     }
 
     private boolean isWatched(NodeId node) {

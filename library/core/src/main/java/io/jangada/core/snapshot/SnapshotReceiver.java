@@ -103,7 +103,8 @@ public final class SnapshotReceiver {
         }
         if (log.matches(snapshot.index(), snapshot.term())) {
             // The entries have arrived meanwhile. They stay, with all later ones (Figure 13, receiver step 6), and the
-            // state machine applies them. They stay until the next snapshot of this node, unless the disk is nearly full.
+            // state machine applies them. They stay until the next snapshot of this node, unless the disk is nearly
+            // full.
             log.commitTo(snapshot.index());
             log.remember(snapshot);
             return true;

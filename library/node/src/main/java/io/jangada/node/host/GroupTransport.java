@@ -82,10 +82,12 @@ public final class GroupTransport implements Transport {
     }
 
     /**
-     * A node that is about to found the group must get an answer, especially if it is not a member. A removed node asks later members, whose rows it may not have; the core checks them.
+     * A node that is about to found the group must get an answer, especially if it is not a member. A removed node asks
+     * later members, whose rows it may not have; the core checks them.
      */
     private boolean isForOutsiders(Message message) {
-        return message instanceof FoundingQuery || (message instanceof RemovalReport && !contacts.membership().isMember(message.from()));
+        return message instanceof FoundingQuery
+                || (message instanceof RemovalReport && !contacts.membership().isMember(message.from()));
     }
 
     @Override

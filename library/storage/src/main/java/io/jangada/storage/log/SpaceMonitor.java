@@ -80,7 +80,10 @@ public final class SpaceMonitor {
     /** As {@link #check()} for a group on a host, whose reserve grows with its snapshot and its entries. */
     public StorageSpace checkOnHost(long entryBytes) {
         long base = baseReserveBytes();
-        return check(base + snapshotBytes + snapshotBytes / 8 + Math.min(entryBytes / EXTRA_RESERVES, base) * EXTRA_RESERVES);
+        return check(base
+                + snapshotBytes
+                + snapshotBytes / 8
+                + Math.min(entryBytes / EXTRA_RESERVES, base) * EXTRA_RESERVES);
     }
 
     private synchronized StorageSpace check(long reserve) {

@@ -80,7 +80,8 @@ public final class SnapshotDisk extends ForwardingDisk {
                         + " of them are kept for the log; free space there");
             }
             if (position + source.remaining() > maxBytes) {
-                throw new IOException("cannot write " + name + " in " + location() + ": more than " + maxBytes + " bytes would use the reserve of the other groups; free space there");
+                throw new IOException("cannot write " + name + " in " + location() + ": more than " + maxBytes
+                        + " bytes would use the reserve of the other groups; free space there");
             }
             super.write(source, position);
         }

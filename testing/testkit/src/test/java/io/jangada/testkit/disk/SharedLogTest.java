@@ -301,7 +301,8 @@ class SharedLogTest {
         SharedLogView view = run.log().open(GROUP, new MemoryDisk(), 4 << 20);
         MembershipAt members = new MembershipAt(1, Membership.ofVoters(NodeId.of(2)));
         try (SnapshotFiles snapshots = SnapshotFiles.open(view, SnapshotOptions.DEFAULT, 0)) {
-            assertThatThrownBy(() -> snapshots.take(1, 1, members, StateSnapshot.of(new byte[7 << 20]))).hasMessageContaining("reserve of the other groups");
+            assertThatThrownBy(() -> snapshots.take(1, 1, members, StateSnapshot.of(new byte[7 << 20])))
+                    .hasMessageContaining("reserve of the other groups");
             snapshots.take(1, 1, members, StateSnapshot.of(new byte[5 << 20]));
             assertThat(view.space().level()).isEqualTo(SpaceLevel.AMPLE);
             assertThat(snapshots.stage(firstPieceOf(5 << 20)).outcome()).isEqualTo(SnapshotOutcome.WANTS_MORE);
