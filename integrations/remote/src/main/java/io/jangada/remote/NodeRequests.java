@@ -26,8 +26,7 @@ record NodeRequests<R>(
     private static final int LONGEST_ATTEMPT_MILLIS = 60_000;
 
     CompletableFuture<FrameBody> propose(FrameBody.Command request) throws ProtocolException {
-        decode(request);
-        return submit(request);
+        return submit(request, decode(request));
     }
 
     /**
@@ -39,7 +38,7 @@ record NodeRequests<R>(
         RaftStatus status = node.status().raft();
         long identity = status.currentMembership().identity();
         if (command instanceof SessionCommand.Open || identity == request.identity()) {
-            return submit(request.command()).thenApply(this::withIdentity);
+            return submit(request.command(), command).thenApply(this::withIdentity);
         }
         if (identity == 0 && !status.leads()) {
             return CompletableFuture.completedFuture(new FrameBody.Failure(
@@ -77,12 +76,13 @@ record NodeRequests<R>(
         }
     }
 
-    private CompletableFuture<FrameBody> submit(FrameBody.Command request) {
+    private CompletableFuture<FrameBody> submit(FrameBody.Command request, SessionCommand decoded) {
+        long session = decoded instanceof SessionCommand.Execute execute ? execute.sessionId() : 0;
         byte[] command = request.payload().bytes();
         // A client whose clock is ahead would expire the sessions of all others.
         SessionCommand.setClock(command, System.currentTimeMillis());
         return node.propose(command, Duration.ofMillis(Math.min(request.timeoutMillis(), LONGEST_ATTEMPT_MILLIS)))
-                .thenApply(this::reply)
+                .thenApply(reply -> reply(reply, session))
                 .exceptionally(NodeRequests::failure);
     }
 
@@ -92,7 +92,7 @@ record NodeRequests<R>(
                 .exceptionally(NodeRequests::failure);
     }
 
-    private FrameBody reply(SessionReply<R> reply) {
+    private FrameBody reply(SessionReply<R> reply, long session) {
         if (reply instanceof SessionReply.Done<R> done) {
             return result("codec", () -> codec.encode(done.result()));
         } else if (reply instanceof SessionReply.Opened<R> opened) {
@@ -107,7 +107,8 @@ record NodeRequests<R>(
         } else if (reply instanceof SessionReply.Refused<R> refused) {
             return new FrameBody.Failure(FailureKind.OVERLOADED, refused.detail());
         }
-        return new FrameBody.Failure(FailureKind.UNKNOWN, "The session has already ended this command: " + reply);
+        // The command is stale. If its client still waits for it, another client has this id since a restore.
+        return new FrameBody.SessionStatus(new SessionReply.Expired<>(session));
     }
 
     private FrameBody result(String source, Supplier<byte[]> result) {

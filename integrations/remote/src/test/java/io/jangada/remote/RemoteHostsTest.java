@@ -189,6 +189,20 @@ class RemoteHostsTest {
     }
 
     @Test
+    void aClientOpensANewSessionIfAnotherClientHasItsId() throws Exception {
+        RemoteServer host = host();
+        serve(host, SEVEN, "");
+        RemoteClient<String> client = clientOfSeven(host);
+        client.propose(bytes("a")).join();
+        // After a restore, the session has the higher numbers of its other client.
+        RaftNode<SessionReply<String>> node = group.cluster.leader().raft();
+        for (long id = node.status().raft().lastIndex(); id > 0; id--) {
+            node.propose(SessionCommand.keepAlive(id, Long.MAX_VALUE - 1, System.currentTimeMillis())).join();
+        }
+        assertThat(client.propose(bytes("b")).join()).isEqualTo("2");
+    }
+
+    @Test
     void anUnrelatedGroupWithTheSameIdGetsNoRequestWhileTheGroupRuns() throws Exception {
         RemoteServer mistaken = host();
         RemoteServer right = host();
