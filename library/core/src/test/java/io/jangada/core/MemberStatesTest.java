@@ -10,6 +10,7 @@ import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
@@ -83,6 +84,14 @@ class MemberStatesTest {
         assertThat(promotes()).isFalse();
         report(200, 6);
         assertThat(promotes()).isTrue();
+    }
+
+    @Test
+    void aRepeatedReplacementIsStillOpen() {
+        MembershipStep step = new MembershipStep.Replace(LEARNER, MemberInfo.UNKNOWN, B);
+        change(step);
+        commit();
+        assertThat(change(step).changesRefused()).map(Effects.ChangeRefused::reason).containsExactly(ChangeRefusal.CHANGE_OPEN);
     }
 
     @Test

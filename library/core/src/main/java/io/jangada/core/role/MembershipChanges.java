@@ -116,6 +116,9 @@ final class MembershipChanges {
         }
         ChangePlan plan = ChangePlan.of(latest.membership(), change.steps());
         ChangeRefusal refusal = plan.refusal();
+        if (refusal == ChangeRefusal.NOTHING_TO_CHANGE && change.steps().stream().anyMatch(this::awaitsPromotion)) {
+            return ChangeRefusal.CHANGE_OPEN;
+        }
         if (refusal == null && !change.force()) {
             refusal = risk(plan.next(), change);
         }
@@ -123,6 +126,10 @@ final class MembershipChanges {
             refusal = ChangeRefusal.TOO_LARGE;
         }
         return refusal;
+    }
+
+    private boolean awaitsPromotion(MembershipStep step) {
+        return !(step instanceof MembershipStep.Describe) && context.membership().promotions().containsKey(step.node());
     }
 
     /** Returns why a valid change would make the group unavailable, or null. */
