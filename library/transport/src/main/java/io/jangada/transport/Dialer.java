@@ -32,6 +32,11 @@ final class Dialer {
     interface Events extends OutgoingConnection.Events {
         /** Called if the name look-up, the connect or the greeting fails. */
         void failed(String why);
+
+        /** Returns whether another link to the peer works. A second connection to its address would replace it. */
+        default boolean isTrial() {
+            return false;
+        }
     }
 
     /**
@@ -90,7 +95,7 @@ final class Dialer {
         if (closed) {
             return;
         }
-        dialed = context.directory().addressToDial(target.peer(), target.address());
+        dialed = events.isTrial() ? target.address() : context.directory().addressToDial(target.peer(), target.address());
         SocketPath socket = SocketPath.of(dialed);
         String problem = context.threads().problemOfUnixSockets();
         if (socket == null) {
@@ -128,7 +133,7 @@ final class Dialer {
 
     /** Ends the current attempt, so that the next one can use another address. */
     void fail(String why) {
-        if (!closed) {
+        if (!closed && !events.isTrial()) {
             context.directory().dialFailed(target.peer(), target.address(), dialed);
         }
         events.failed(dialed.equals(target.address()) ? why : "at its address " + AddressText.of(dialed) + ": " + why);

@@ -46,6 +46,8 @@ final class PeerLink implements Dialer.Events {
     /** The reason why an existing group has refused the latest attempt. */
     private Refusal refusal = Refusal.NONE;
 
+    private volatile boolean trial = true;
+
     private int failures;
     private int outages;
     private long failingSinceNanos;
@@ -64,6 +66,16 @@ final class PeerLink implements Dialer.Events {
 
     void start() {
         dialer.execute(dialer::dial);
+    }
+
+    /** Makes this the link in use, which also tries the other addresses of the peer. Thread-safe. */
+    void use() {
+        trial = false;
+    }
+
+    @Override
+    public boolean isTrial() {
+        return trial;
     }
 
     boolean hasAddress(InetSocketAddress address) {
@@ -169,7 +181,7 @@ final class PeerLink implements Dialer.Events {
     }
 
     private void setRefusal(Refusal latest) {
-        if (latest != refusal) {
+        if (latest != refusal && !trial) {
             context.receivers().all().forEach(receiver -> context.receivers().peerRefused(receiver, peer, latest));
         }
         refusal = latest;

@@ -213,6 +213,7 @@ final class Peers {
             PeerLink previous = peer.link;
             peer.trial = null;
             peer.link = link;
+            link.use();
             if (previous != null) {
                 previous.close();
             }

@@ -132,9 +132,12 @@ class MembersTest {
             MemberInfo wrong = MemberInfo.at(FreePorts.addresses(1).get(0));
             t1.members(GROUP, Membership.ofVoters(Map.of(N1, at(t1), N2, wrong)));
             log.await("cannot connect to node 2 at " + wrong.address());
-            assertThat(at1.nextConnected()).isEqualTo(N2);
+            while (t1.stats().connectFailures() < 3) {
+                Thread.sleep(10);
+            }
             t1.send(GROUP, heartbeat(N1, N2, 1));
             assertThat(at2.nextMessage()).isEqualTo(heartbeat(N1, N2, 1));
+            assertThat(t1.stats().connectionsOpened()).isOne();
         }
     }
 
