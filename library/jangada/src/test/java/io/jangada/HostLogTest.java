@@ -137,7 +137,7 @@ class HostLogTest {
         Disk small = new ForwardingDisk(real.openLog()) {
             @Override
             public long usableBytes() {
-                return LogOptions.DEFAULT.reserveBytes() + (40 << 20);
+                return LogOptions.DEFAULT.reserveBytes() + (96 << 20);
             }
         };
         HostEnvironment environment = (HostEnvironment) Proxy.newProxyInstance(

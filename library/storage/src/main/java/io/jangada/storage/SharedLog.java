@@ -170,7 +170,7 @@ public final class SharedLog implements Closeable {
     }
 
     /**
-     * Sets the callback for the groups that should remove entries, because all entries exceed a quarter of the space
+     * Sets the callback for the groups that should remove entries, because all entries exceed an eighth of the space
      * that this log has or could use without the reserve. It runs with the lock of the log, and must not block.
      */
     public void onOverBudget(Consumer<GroupId> callback) {

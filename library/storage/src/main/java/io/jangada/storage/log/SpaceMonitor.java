@@ -13,8 +13,8 @@ import io.jangada.storage.segment.SpareSegments;
  */
 public final class SpaceMonitor {
     private static final long SEGMENTS = 2;
-    /** The entries of a group add at most this many times the base to its reserve. */
-    private static final long EXTRA_RESERVES = 3;
+    /** A group that cannot compact its entries leaves this many times their size to the other groups. */
+    private static final long ENTRY_FACTOR = 3;
 
     private static final long SMALL_SNAPSHOTS = 16;
     private static final long MARGINS_PER_RESERVE = 4;
@@ -59,7 +59,7 @@ public final class SpaceMonitor {
 
     /** Measures and returns the current space. Spare segments count as free, because the log reuses them. */
     public StorageSpace check() {
-        return check(reserveBytes());
+        return check(reserveBytes(), 0);
     }
 
     private long baseReserveBytes() {
@@ -80,20 +80,17 @@ public final class SpaceMonitor {
     /** As {@link #check()} for a group on a host, whose reserve grows with its snapshot and its entries. */
     public StorageSpace checkOnHost(long entryBytes) {
         long base = baseReserveBytes();
-        return check(base
-                + snapshotBytes
-                + snapshotBytes / 8
-                + Math.min(entryBytes / EXTRA_RESERVES, base) * EXTRA_RESERVES);
+        return check(base, snapshotBytes + snapshotBytes / 8 + Math.min(entryBytes, base) * ENTRY_FACTOR);
     }
 
-    private synchronized StorageSpace check(long reserve) {
+    private synchronized StorageSpace check(long reserve, long ownBytes) {
         long free = disk.usableBytes();
         if (free == Long.MAX_VALUE) {
             return StorageSpace.UNLIMITED;
         }
         long usable = free + spares.bytes();
-        level = levelOf(usable, reserve, level);
-        return new StorageSpace(disk.location(), usable, reserve, level);
+        level = levelOf(usable - ownBytes, reserve, level);
+        return new StorageSpace(disk.location(), usable, reserve + ownBytes, level);
     }
 
     /**

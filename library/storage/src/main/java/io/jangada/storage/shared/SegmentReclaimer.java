@@ -248,7 +248,7 @@ final class SegmentReclaimer {
             first = replica.index().firstSegment(first);
             liveBytes += replica.index().liveBytes();
         }
-        logBudget.check(tables.replicas(), liveBytes, segmentBytes.get());
+        boolean tight = logBudget.check(tables.replicas(), liveBytes, segmentBytes.get());
         long needed = Math.min(first, Math.max(sizes.firstKey(), tables.firstNeededSegment()));
         remover.keepFrom(needed);
         while (sizes.firstKey() < needed) {
@@ -268,7 +268,7 @@ final class SegmentReclaimer {
                 && !retries.mustPause()
                 && needed == first
                 && first < current.number()
-                && segmentBytes.get() > 2 * liveBytes + slack) {
+                && segmentBytes.get() > (tight ? liveBytes + liveBytes / 4 : 2 * liveBytes) + slack) {
             oldest = first;
             for (ReplicaLog replica : tables.replicas()) {
                 if (replica.index().firstSegment(current.number()) == first) {

@@ -288,7 +288,7 @@ class SharedLogTest {
             Entry entry = Entry.command(index, 1, new byte[16 << 10]);
             large.write(new WriteBatch(index, new HardState(1, NodeId.NONE), WriteBatch.KEEP_ALL, List.of(entry)));
             large.sync();
-            assertThat(asked).matches(groups -> groups.isEmpty() || entry.index() > 50);
+            assertThat(asked).matches(groups -> groups.isEmpty() || entry.index() > 25);
         }
         assertThat(asked).containsExactly(GROUP);
         assertThat(small.space().level()).isEqualTo(SpaceLevel.AMPLE);
