@@ -49,7 +49,9 @@ final class Core {
     static final List<Long> LOG = List.of(1L, 1L, 4L);
 
     final Raft raft;
-    long now = 10_000 * MS;
+    /** Negative, as the clock of a real node can be. */
+    long now = -10_000_000 * MS;
+
     private long written;
 
     private Core(Membership membership, HardState state, List<Long> terms, Limits limits) {
