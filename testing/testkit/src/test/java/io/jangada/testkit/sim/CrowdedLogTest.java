@@ -21,8 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damages a shared log with 90 groups as the simulator does. Unlike on simulated hosts, all groups write, so the rows
- * of some are missing in the latest tables.
+ * Damages a shared log with 90 groups as the simulator does. All groups write, so the rows of some are missing in the latest tables.
  */
 class CrowdedLogTest {
     private static final int GROUPS = 90;
@@ -60,7 +59,7 @@ class CrowdedLogTest {
                 raiseTerms(views, terms, chance);
             }
             disk.crash(Survival.NOTHING);
-            withPartialTables += SharedLogTables.continuedByLatest(disk).isEmpty() ? 0 : 1;
+            withPartialTables += SharedLogTables.continuedByLatest(disk, chance).isEmpty() ? 0 : 1;
             new DiskDamager(disk, chance, decay, false).damage(false);
         }
         return withPartialTables;

@@ -23,7 +23,7 @@ import java.util.TreeSet;
  * because the end mark after it may have been overwritten. So does a write that no checkpoint has proven durable yet:
  * damage to it is the stated limit of recovery.
  *
- * <p>In a shared log with so many groups that its latest table is not complete, one complete table survives too.
+ * <p>In a shared log with so many groups that its latest table is not complete, so do one complete table and tables that connect the two.
  */
 public final class DiskDamager {
     /** The kinds that hit single sectors, in a fixed order, which keeps runs reproducible. */
@@ -138,10 +138,7 @@ public final class DiskDamager {
                 .orElse("");
         Set<Integer> spared = last.isEmpty() ? Set.of() : sparedOfLatestWrite(last, interrupted);
         open.removeIf(sector -> sector.file().equals(last) && spared.contains(block(sector)));
-        List<SharedLogTables.Table> tables = SharedLogTables.continuedByLatest(disk);
-        if (!tables.isEmpty()) {
-            open.removeIf(chance.pick(tables)::contains);
-        }
+        SharedLogTables.continuedByLatest(disk, chance).forEach(table -> open.removeIf(table::contains));
         for (String file : disk.list()) {
             if (isOfSnapshots(file)) {
                 open.addAll(disk.sectors(file));

@@ -91,7 +91,8 @@ public final class NodeDisk {
         SimDisk catalog = folders.open(SimFolders.CATALOG);
         List<String> files =
                 catalog.list().stream().filter(name -> name.endsWith(".log")).toList();
-        if (!catalog.list().contains("IDENTITY") || chance.chance(0.5)) {
+        // After an interrupted change, its only copy may exist, and its loss looks like that of both copies.
+        if (!folders.hasPower() || mayFail() || !catalog.list().contains("IDENTITY") || chance.chance(0.5)) {
             return false;
         }
         List<Sector> sectors = catalog.sectors(chance.pick(files));

@@ -3,6 +3,7 @@ package io.jangada.testkit.sim.store;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.testkit.disk.Sector;
 import io.jangada.testkit.disk.SimDisk;
+import io.jangada.testkit.sim.SimRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,20 +31,27 @@ public final class SharedLogTables {
     private SharedLogTables() {}
 
     /**
-     * Returns the complete tables that the latest tables continue. If one of them survives, recovery knows all groups.
-     * The result is empty if all tables are complete, so that the latest one is enough.
+     * Draws tables that continue each other, from the latest one back to a complete one. If they survive, recovery knows all groups. The result is empty if all tables are complete, so that the latest one is enough.
      */
-    public static List<Table> continuedByLatest(SimDisk disk) throws IOException {
+    public static List<Table> continuedByLatest(SimDisk disk, SimRandom chance) throws IOException {
         List<Table> tables = new ArrayList<>();
         for (String file : disk.list()) {
             if (file.endsWith(".log")) {
                 addTables(disk, file, tables);
             }
         }
+        List<Table> chain = new ArrayList<>();
         long from = tables.stream().mapToLong(Table::from).max().orElse(COMPLETE);
-        return tables.stream()
-                .filter(table -> from > COMPLETE && table.from() == COMPLETE && table.sequence() + 1 >= from)
-                .toList();
+        while (from > COMPLETE) {
+            long needed = from;
+            List<Table> earlier = tables.stream().filter(table -> table.from() < needed && table.sequence() + 1 >= needed).toList();
+            if (earlier.isEmpty()) {
+                return tables; // Earlier damage has hit a table of each chain, so spare all others.
+            }
+            chain.add(chance.pick(earlier));
+            from = chain.get(chain.size() - 1).from();
+        }
+        return chain;
     }
 
     /** Erases the last segment between its first table and its latest one. Returns false if it has no two tables. */
