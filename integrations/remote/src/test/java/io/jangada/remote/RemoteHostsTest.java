@@ -197,7 +197,8 @@ class RemoteHostsTest {
         // After a restore, the session has the higher numbers of its other client.
         RaftNode<SessionReply<String>> node = group.cluster.leader().raft();
         for (long id = node.status().raft().lastIndex(); id > 0; id--) {
-            node.propose(SessionCommand.keepAlive(id, Long.MAX_VALUE - 1, System.currentTimeMillis())).join();
+            node.propose(SessionCommand.keepAlive(id, Long.MAX_VALUE - 1, System.currentTimeMillis()))
+                    .join();
         }
         assertThat(client.propose(bytes("b")).join()).isEqualTo("2");
     }

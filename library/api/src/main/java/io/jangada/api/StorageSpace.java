@@ -32,8 +32,9 @@ public record StorageSpace(String location, long usableBytes, long reserveBytes,
 
     /** Returns the figures and what to do, as the middle of a sentence for an error message. */
     public String explained() {
-        String figures = "the file system of " + location + " has " + usableBytes + " bytes left, " + (usableBytes < reserveBytes ? "less than the " : "too little more than the ")
-                + reserveBytes + " that are kept in reserve; ";
+        String figures = "the file system of " + location + " has " + usableBytes + " bytes left, "
+                + (usableBytes < reserveBytes ? "less than the " : "too little more than the ") + reserveBytes
+                + " that are kept in reserve; ";
         String help =
                 isFull() ? "free space there" : "delete data in small parts, which is still accepted, free space there";
         return figures + help

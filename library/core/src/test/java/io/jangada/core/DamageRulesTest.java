@@ -29,7 +29,8 @@ class DamageRulesTest {
     private static final HardState TERM = new HardState(6, NodeId.NONE);
     private static final LogPosition END = new LogPosition(7, 5);
     private static final Promised PROMISED = new Promised(END, END);
-    private static final List<Salvage> AFTER_GAP = List.of(new Salvage(5, 7, List.of(new TermStart(5, 4), new TermStart(7, 5)), List.of()));
+    private static final List<Salvage> AFTER_GAP =
+            List.of(new Salvage(5, 7, List.of(new TermStart(5, 4), new TermStart(7, 5)), List.of()));
 
     private static LogState log(Promised promised, List<Salvage> salvage) {
         return new LogState(TERM, 1, 2, 0, List.of(new TermStart(1, 1)), List.of(), promised, salvage);
@@ -52,8 +53,11 @@ class DamageRulesTest {
 
     @Test
     void aLogWithoutItsSnapshotCountsAsAcknowledged() {
-        assertThat(acknowledged(new Recovered(new LogState(TERM, 11, 10, 3, List.of(), List.of()), 0))).isEqualTo(new LogPosition(10, 3));
-        assertThat(acknowledged(new Recovered(new LogState(TERM, 11, 11, 3, List.of(new TermStart(11, 4)), List.of()), 0))).isEqualTo(new LogPosition(11, 4));
+        assertThat(acknowledged(new Recovered(new LogState(TERM, 11, 10, 3, List.of(), List.of()), 0)))
+                .isEqualTo(new LogPosition(10, 3));
+        assertThat(acknowledged(
+                        new Recovered(new LogState(TERM, 11, 11, 3, List.of(new TermStart(11, 4)), List.of()), 0)))
+                .isEqualTo(new LogPosition(11, 4));
     }
 
     private static Core withSnapshot(long index, long term, long applied) {
@@ -74,7 +78,8 @@ class DamageRulesTest {
 
     @Test
     void theRemainsOfAnUnfinishedWriteAreRemoved() {
-        assertThat(fateOf(Core.recovered(new Recovered(log(Promised.NOTHING, AFTER_GAP), 0)))).isEqualTo(SalvageFate.DROP);
+        assertThat(fateOf(Core.recovered(new Recovered(log(Promised.NOTHING, AFTER_GAP), 0))))
+                .isEqualTo(SalvageFate.DROP);
     }
 
     private static Core withoutEnd() {
@@ -97,7 +102,10 @@ class DamageRulesTest {
     private static List<Entry> responseTo(Entry... read) {
         Core core = Core.recovered(new Recovered(log(PROMISED, AFTER_GAP), 0));
         LogPosition successor = new LogPosition(9, 4);
-        Effects.RepairRead wanted = core.receive(new RepairRequest(A, ME, 6, new LogPosition(4, 4), 8, successor, successor)).repairReads().get(0);
+        Effects.RepairRead wanted = core.receive(
+                        new RepairRequest(A, ME, 6, new LogPosition(4, 4), 8, successor, successor))
+                .repairReads()
+                .get(0);
         assertThat(wanted.toIndex()).isEqualTo(6);
         Effects effects = core.step(new Event.ReadForRepair(wanted, List.of(read)));
         return ((RepairResponse) effects.promises().get(0).message()).entries();
@@ -107,6 +115,7 @@ class DamageRulesTest {
     void aRepairHasOnlyEntriesThatBothLogsStillShare() {
         assertThat(responseTo(Core.command(5, 4), Core.command(6, 4))).hasSize(2);
         assertThat(responseTo(Core.command(5, 3))).isEmpty();
-        assertThat(responseTo(Core.command(5, 4), Core.command(6, 4), Core.command(7, 5))).isEmpty();
+        assertThat(responseTo(Core.command(5, 4), Core.command(6, 4), Core.command(7, 5)))
+                .isEmpty();
     }
 }

@@ -21,10 +21,15 @@ import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.PreVoteResponse;
+import io.jangada.core.message.RemovalQuery;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
+import io.jangada.core.message.SnapshotOutcome;
+import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.message.SnapshotResponse;
+import io.jangada.core.message.TimeoutNow;
 import io.jangada.core.message.VoteRequest;
 import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Entry;
@@ -44,6 +49,7 @@ import io.jangada.core.step.Event;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Single rules about leases, replaced members, removals and strangers, which random runs rarely depend on. */
@@ -70,11 +76,47 @@ class MemberRulesTest {
         Core core = leaderWithLease();
         core.now += 5_000 * MS;
         core.step(new Event.StepDown(1));
-        assertThat(responses(core.receive(new VoteRequest(B, ME, 6, 9, 5, false)))).noneMatch(new VoteResponse(ME, B, 6, true)::equals);
+        assertThat(responses(core.receive(new VoteRequest(B, ME, 6, 9, 5, false))))
+                .noneMatch(new VoteResponse(ME, B, 6, true)::equals);
         core.now += 5_000 * MS;
         core.receive(new HeartbeatRequest(A, ME, 7, 1, 0));
         core.receive(AppendResponse.matched(B, ME, 8, 0));
-        assertThat(responses(core.receive(new VoteRequest(B, ME, 8, 9, 5, false)))).noneMatch(new VoteResponse(ME, B, 8, true)::equals);
+        assertThat(responses(core.receive(new VoteRequest(B, ME, 8, 9, 5, false))))
+                .noneMatch(new VoteResponse(ME, B, 8, true)::equals);
+    }
+
+    @Test
+    void aTransferWaitsForTheLeaseOfARead() {
+        Core core = leaderWithLease();
+        core.step(new Event.LeaseRead(List.of(1L)));
+        assertThat(core.step(new Event.Transfer(2, A, 1_000 * MS)).messages()).noneMatch(TimeoutNow.class::isInstance);
+    }
+
+    @Test
+    void aReplicaOfAnotherFolderReplacesNoMember() {
+        Core core = Core.settledLeader();
+        core.step(new Event.PeerConnected(A, 12, true));
+        core.receive(new ReplicaMessage(new ReplicaNotice(A, ME), ReplicaIncarnation.of(99, 1), 0));
+        assertThat(matchOfA(core)).isEqualTo(4);
+    }
+
+    @Test
+    void onlyAPeerWhoseGroupIsKnownIsAskedAboutARemoval() {
+        Core core =
+                with(new Membership(List.of(ME, A, B), List.of(), List.of(), new TreeMap<>(), new TreeMap<>(), 7), 0);
+        core.step(new Event.PeerConnected(A, 0, true));
+        assertThat(core.after(1_000).messages())
+                .filteredOn(RemovalQuery.class::isInstance)
+                .containsExactly(new RemovalQuery(ME, A));
+    }
+
+    @Test
+    void aSnapshotThatContradictsEntriesCommittedDuringItsTransferIsRejected() {
+        SnapshotRequest request = new SnapshotRequest(A, ME, 4, Core.snapshot(2, 3), 100, new byte[0]);
+        Effects effects = with(WITH_ME, 3).step(new Event.ChunkStaged(request, SnapshotOutcome.INSTALLED, 100));
+        assertThat(responses(effects))
+                .map(response -> ((SnapshotResponse) response).outcome())
+                .containsExactly(SnapshotOutcome.REJECTED);
     }
 
     private static long matchOfA(Core core) {
@@ -108,7 +150,9 @@ class MemberRulesTest {
 
     @Test
     void anOlderVersionGetsNoLogWithAReturnedReplica() {
-        Core core = Core.recovered(Recovered.NOTHING, Membership.ofVoters(Map.of(ME, folder(11), A, folder(12), B, folder(ReplicaIncarnation.of(13, 1)))));
+        Core core = Core.recovered(
+                Recovered.NOTHING,
+                Membership.ofVoters(Map.of(ME, folder(11), A, folder(12), B, folder(ReplicaIncarnation.of(13, 1)))));
         Message append = new AppendRequest(ME, A, 4, 0, 0, List.of(), 0);
         assertThat(core.raft.address(append)).isEqualTo(append);
         core.step(new Event.PeerFeatures(A, Set.of()));
@@ -127,8 +171,11 @@ class MemberRulesTest {
     void aFollowerRejectsAForwardedChangeAndReportsSuchARejection() {
         Core core = Core.following();
         ChangeRequest request = new ChangeRequest(B, ME, 5, 1, MembershipChange.of(new MembershipStep.Remove(A)));
-        assertThat(responses(core.receive(request))).containsExactly(new ChangeResponse(ME, B, 5, 1, ForwardOutcome.NOT_LEADER, null, 0));
-        assertThat(core.receive(new ChangeResponse(A, ME, 5, 2, ForwardOutcome.NOT_LEADER, null, 0)).refused()).hasSize(1);
+        assertThat(responses(core.receive(request)))
+                .containsExactly(new ChangeResponse(ME, B, 5, 1, ForwardOutcome.NOT_LEADER, null, 0));
+        assertThat(core.receive(new ChangeResponse(A, ME, 5, 2, ForwardOutcome.NOT_LEADER, null, 0))
+                        .refused())
+                .hasSize(1);
     }
 
     /** Returns whether a new node reports its removal after a membership without it, and these two commit indexes. */
@@ -164,17 +211,22 @@ class MemberRulesTest {
     @Test
     void aReportCountsOnlyIfItIsLaterThanTheAddition() {
         MembershipAt added = new MembershipAt(2, WITH_ME);
-        assertThat(believes(with(Membership.NONE, 0, added), 4, 3, Source.NON_LEADER)).isTrue();
-        assertThat(believes(with(Membership.NONE, 0, added), 4, 2, Source.LEADER)).isFalse();
-        assertThat(believes(with(Membership.NONE, 0, added), 5, 1, Source.LEADER)).isTrue();
-        assertThat(believes(with(Membership.NONE, 0, added, new MembershipAt(3, WITHOUT_ME)), 4, 3, Source.NON_LEADER)).isTrue();
+        assertThat(believes(with(Membership.NONE, 0, added), 4, 3, Source.NON_LEADER))
+                .isTrue();
+        assertThat(believes(with(Membership.NONE, 0, added), 4, 2, Source.LEADER))
+                .isFalse();
+        assertThat(believes(with(Membership.NONE, 0, added), 5, 1, Source.LEADER))
+                .isTrue();
+        assertThat(believes(with(Membership.NONE, 0, added, new MembershipAt(3, WITHOUT_ME)), 4, 3, Source.NON_LEADER))
+                .isTrue();
         assertThat(believes(with(WITH_ME, 0), 4, 3, Source.NON_LEADER)).isFalse();
         assertThat(believes(with(WITH_ME, 0), 4, 3, Source.LEADER)).isFalse();
     }
 
     private static Finding findingOf(Core core) {
         Effects effects = core.receive(new FoundingQuery(OTHER, ME));
-        return ((FoundingReport) (effects.messages().isEmpty() ? responses(effects) : effects.messages()).get(0)).finding();
+        return ((FoundingReport) (effects.messages().isEmpty() ? responses(effects) : effects.messages()).get(0))
+                .finding();
     }
 
     @Test
@@ -189,7 +241,9 @@ class MemberRulesTest {
     private static boolean shrinksToAWitness(long matchOfWitness) {
         NodeId witness = NodeId.of(5);
         MemberInfo full = MemberInfo.UNKNOWN;
-        Core core = with(Membership.ofVoters(Map.of(ME, full, A, full, B, full, OTHER, full, witness, MemberInfo.witnessAt(""))), 0);
+        Core core = with(
+                Membership.ofVoters(Map.of(ME, full, A, full, B, full, OTHER, full, witness, MemberInfo.witnessAt(""))),
+                0);
         core.timeOut();
         List.of(A, B).forEach(node -> core.receive(new PreVoteResponse(node, ME, 5, 4, true)));
         core.sync();
@@ -212,7 +266,8 @@ class MemberRulesTest {
     @Test
     void compactionKeepsTheMembershipOfItsIndexAndAResetNone() {
         MembershipAt first = new MembershipAt(2, WITH_ME);
-        MembershipLog log = new MembershipLog(new MembershipAt(0, WITHOUT_ME), List.of(first, new MembershipAt(5, WITHOUT_ME)));
+        MembershipLog log =
+                new MembershipLog(new MembershipAt(0, WITHOUT_ME), List.of(first, new MembershipAt(5, WITHOUT_ME)));
         log.compactTo(2);
         assertThat(List.of(log.at(0), log.at(4))).containsOnly(first);
         log.resetTo(first);

@@ -91,7 +91,9 @@ class MemberStatesTest {
         MembershipStep step = new MembershipStep.Replace(LEARNER, MemberInfo.UNKNOWN, B);
         change(step);
         commit();
-        assertThat(change(step).changesRefused()).map(Effects.ChangeRefused::reason).containsExactly(ChangeRefusal.CHANGE_OPEN);
+        assertThat(change(step).changesRefused())
+                .map(Effects.ChangeRefused::reason)
+                .containsExactly(ChangeRefusal.CHANGE_OPEN);
     }
 
     @Test

@@ -95,7 +95,9 @@ final class Dialer {
         if (closed) {
             return;
         }
-        dialed = events.isTrial() ? target.address() : context.directory().addressToDial(target.peer(), target.address());
+        dialed = events.isTrial()
+                ? target.address()
+                : context.directory().addressToDial(target.peer(), target.address());
         SocketPath socket = SocketPath.of(dialed);
         String problem = context.threads().problemOfUnixSockets();
         if (socket == null) {

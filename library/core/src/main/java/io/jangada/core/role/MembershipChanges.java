@@ -116,7 +116,8 @@ final class MembershipChanges {
         }
         ChangePlan plan = ChangePlan.of(latest.membership(), change.steps());
         ChangeRefusal refusal = plan.refusal();
-        if (refusal == ChangeRefusal.NOTHING_TO_CHANGE && change.steps().stream().anyMatch(this::awaitsPromotion)) {
+        if (refusal == ChangeRefusal.NOTHING_TO_CHANGE
+                && change.steps().stream().anyMatch(this::awaitsPromotion)) {
             return ChangeRefusal.CHANGE_OPEN;
         }
         if (refusal == null && !change.force()) {
@@ -129,7 +130,8 @@ final class MembershipChanges {
     }
 
     private boolean awaitsPromotion(MembershipStep step) {
-        return !(step instanceof MembershipStep.Describe) && context.membership().promotions().containsKey(step.node());
+        return !(step instanceof MembershipStep.Describe)
+                && context.membership().promotions().containsKey(step.node());
     }
 
     /** Returns why a valid change would make the group unavailable, or null. */

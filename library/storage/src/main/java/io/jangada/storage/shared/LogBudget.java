@@ -27,7 +27,8 @@ final class LogBudget {
     }
 
     /**
-     * Returns whether the entries exceed the budget, and then asks the larger groups to shrink. That includes groups with less than an equal share, because others may be unable to shrink.
+     * Returns whether the entries exceed the budget, and then asks the larger groups to shrink. That includes groups
+     * with less than an equal share, because others may be unable to shrink.
      */
     boolean check(Collection<ReplicaLog> replicas, long liveBytes, long segmentBytes) {
         long parts = files.disk().usableBytes() / PARTS + segmentBytes / PARTS;

@@ -31,8 +31,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single rules of the shared log, which random runs rarely depend on. */
@@ -41,6 +44,8 @@ class SharedLogRulesTest {
     private static final GroupId ONE = new GroupId(1);
     private static final GroupId TWO = new GroupId(2);
     private static final int BLOCK = Disk.BLOCK_BYTES;
+
+    private static final int RECORD_HEADER_BYTES = 144;
 
     /** The blocks at the start of a segment that have its header. */
     private static final int HEADERS = 2;
@@ -54,7 +59,10 @@ class SharedLogRulesTest {
     SharedLogRulesTest() throws IOException {}
 
     private LogOptions options() {
-        return LogOptions.DEFAULT.withSegmentBytes(128 << 10).withSpareSegments(0).deterministic(random.nextLong());
+        return LogOptions.DEFAULT
+                .withSegmentBytes(128 << 10)
+                .withSpareSegments(0)
+                .deterministic(random.nextLong());
     }
 
     private SharedLog open(SimDisk on) throws IOException {
@@ -90,7 +98,10 @@ class SharedLogRulesTest {
     }
 
     private List<String> segments() {
-        return disk.list().stream().filter(name -> name.endsWith(".log")).sorted().toList();
+        return disk.list().stream()
+                .filter(name -> name.endsWith(".log"))
+                .sorted()
+                .toList();
     }
 
     private String lastSegment() {
@@ -125,7 +136,13 @@ class SharedLogRulesTest {
         Map<GroupId, Long> found = new HashMap<>();
         SharedLog recovered = open(damaged);
         for (GroupId group : recovered.groups()) {
-            found.put(group, recovered.open(group, new MemoryDisk()).recovered().hardState().term());
+            found.put(
+                    group,
+                    recovered
+                            .open(group, new MemoryDisk())
+                            .recovered()
+                            .hardState()
+                            .term());
         }
         return found;
     }
@@ -133,7 +150,9 @@ class SharedLogRulesTest {
     private void requireThatAnyBlockMayBeLost() throws IOException {
         String last = lastSegment();
         for (int block = usedBlocks(last) - 1; block >= Math.max(HEADERS, usedBlocks(last) - 4); block--) {
-            assertThat(termsOn(without(last, block, block + 1))).as("block %d", block).isEqualTo(terms);
+            assertThat(termsOn(without(last, block, block + 1)))
+                    .as("block %d", block)
+                    .isEqualTo(terms);
         }
     }
 
@@ -169,19 +188,56 @@ class SharedLogRulesTest {
         }
     }
 
-    @Test
-    void aGapStaysEvenIfItsRecordBecomesReadableAgain() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"2, false", "2, true", "3, true"})
+    void aLossStaysEvenIfItsRecordBecomesReadableAgain(int lost, boolean foundByRecovery) throws IOException {
         for (int index = 1; index <= 3; index++) {
-            view(ONE).write(batch(1, WriteBatch.KEEP_ALL, Entry.command(index, 1, ("entry " + index).getBytes(StandardCharsets.US_ASCII))));
+            view(ONE)
+                    .write(batch(
+                            1,
+                            WriteBatch.KEEP_ALL,
+                            Entry.command(index, 1, ("entry " + index).getBytes(StandardCharsets.US_ASCII))));
             view(ONE).sync();
         }
-        int second = new String(disk.contents(lastSegment()), StandardCharsets.ISO_8859_1).indexOf("entry 2");
-        disk.decay().flipBit(lastSegment(), second, 0);
-        assertThatThrownBy(() -> view(ONE).read(2, 2, 1)).isInstanceOf(CorruptLogException.class);
-        LogState withGap = reopen(ONE).recovered();
-        assertThat(withGap.lastIndex()).isOne();
-        disk.decay().flipBit(lastSegment(), second, 0);
-        assertThat(open(disk.copy()).open(ONE, new MemoryDisk()).recovered()).isEqualTo(withGap);
+        int at = new String(disk.contents(lastSegment()), StandardCharsets.ISO_8859_1).indexOf("entry " + lost);
+        String segment = lastSegment();
+        disk.decay().flipBit(segment, at, 0);
+        assertThatThrownBy(() -> view(ONE).read(lost, lost, 1)).isInstanceOf(CorruptLogException.class);
+        if (foundByRecovery) {
+            disk.kill();
+        }
+        LogState damaged = (foundByRecovery ? open(disk).open(ONE, new MemoryDisk()) : reopen(ONE)).recovered();
+        assertThat(damaged.lastIndex()).isEqualTo(lost - 1);
+        disk.decay().flipBit(segment, at, 0);
+        assertThat(open(disk.copy()).open(ONE, new MemoryDisk()).recovered()).isEqualTo(damaged);
+    }
+
+    /** Each of the three losses is a single record, whose header or body is damaged. */
+    @ParameterizedTest
+    @ValueSource(ints = {8, RECORD_HEADER_BYTES})
+    void aRecordThatIsLostWithBothItsTablesIsReported(int damagedByte) throws IOException {
+        raise(1, 70);
+        fillSegment();
+        raise(1, 1);
+        int before = recordOffsets().size();
+        raise(2, 70);
+        for (int id = 68; id <= 70; id++) {
+            raise(id, id);
+        }
+        List<Integer> records = recordOffsets();
+        for (int record : List.of(before, before + 69, before + 71)) {
+            disk.decay().flipBit(lastSegment(), records.get(record) + damagedByte, 0);
+        }
+        assertThatThrownBy(() -> open(disk.copy())).isInstanceOf(CorruptLogException.class);
+    }
+
+    private List<Integer> recordOffsets() throws IOException {
+        String bytes = new String(disk.contents(lastSegment()), StandardCharsets.ISO_8859_1);
+        return Pattern.compile("JREC")
+                .matcher(bytes)
+                .results()
+                .map(MatchResult::start)
+                .toList();
     }
 
     @Test
@@ -198,7 +254,9 @@ class SharedLogRulesTest {
         for (int from = HEADERS; from < usedBlocks(last); from++) {
             for (int to = from + 1; to < usedBlocks(last); to++) {
                 try {
-                    assertThat(termsOn(without(last, from, to))).as("blocks %d to %d", from, to).isEqualTo(terms);
+                    assertThat(termsOn(without(last, from, to)))
+                            .as("blocks %d to %d", from, to)
+                            .isEqualTo(terms);
                 } catch (CorruptLogException e) {
                     assertThat(to - from).as("blocks from %d", from).isGreaterThan(1);
                     refused++;
@@ -232,7 +290,8 @@ class SharedLogRulesTest {
         view(ONE).sync();
         int record = usedBlocks(segments().get(0)) - 2;
         log.close();
-        SharedLogView damaged = open(without(segments().get(0), record, record + 2)).open(ONE, new MemoryDisk());
+        SharedLogView damaged =
+                open(without(segments().get(0), record, record + 2)).open(ONE, new MemoryDisk());
         assertThat(damaged.recovered().promised().certain().index()).isOne();
     }
 
@@ -246,7 +305,8 @@ class SharedLogRulesTest {
             view.sync();
             assertThat(view.writeCheckpoint(commitIndex)).isFalse();
         }
-        assertThat(open(disk.copy()).open(ONE, new MemoryDisk()).recoveredCommitIndex()).isOne();
+        assertThat(open(disk.copy()).open(ONE, new MemoryDisk()).recoveredCommitIndex())
+                .isOne();
     }
 
     @ParameterizedTest
@@ -268,7 +328,8 @@ class SharedLogRulesTest {
     @Test
     void aGroupThatStartsAgainGetsOnlyDurableEntriesAndTheirMemberships() throws IOException {
         Membership members = Membership.ofVoters(NodeId.of(1));
-        view(ONE).write(batch(1, WriteBatch.KEEP_ALL, Entry.membership(1, 1, members), Entry.membership(2, 1, members)));
+        view(ONE)
+                .write(batch(1, WriteBatch.KEEP_ALL, Entry.membership(1, 1, members), Entry.membership(2, 1, members)));
         view(ONE).write(batch(2, 1, Entry.noOp(2, 2)));
         LogState state = reopen(ONE).recovered();
         assertThat(state.memberships()).containsExactly(new MembershipAt(1, members));

@@ -21,7 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damages a shared log with 90 groups as the simulator does. All groups write, so the rows of some are missing in the latest tables.
+ * Damages a shared log with 90 groups as the simulator does. All groups write, so the rows of some are missing in the
+ * latest tables.
  */
 class CrowdedLogTest {
     private static final int GROUPS = 90;

@@ -23,7 +23,8 @@ import java.util.TreeSet;
  * because the end mark after it may have been overwritten. So does a write that no checkpoint has proven durable yet:
  * damage to it is the stated limit of recovery.
  *
- * <p>In a shared log with so many groups that its latest table is not complete, so do one complete table and tables that connect the two.
+ * <p>In a shared log with so many groups that its latest table is not complete, so do one complete table and tables
+ * that connect the two.
  */
 public final class DiskDamager {
     /** The kinds that hit single sectors, in a fixed order, which keeps runs reproducible. */

@@ -31,7 +31,8 @@ public final class SharedLogTables {
     private SharedLogTables() {}
 
     /**
-     * Draws tables that continue each other, from the latest one back to a complete one. If they survive, recovery knows all groups. The result is empty if all tables are complete, so that the latest one is enough.
+     * Draws tables that continue each other, from the latest one back to a complete one. If they survive, recovery
+     * knows all groups. The result is empty if all tables are complete, so that the latest one is enough.
      */
     public static List<Table> continuedByLatest(SimDisk disk, SimRandom chance) throws IOException {
         List<Table> tables = new ArrayList<>();
@@ -44,7 +45,9 @@ public final class SharedLogTables {
         long from = tables.stream().mapToLong(Table::from).max().orElse(COMPLETE);
         while (from > COMPLETE) {
             long needed = from;
-            List<Table> earlier = tables.stream().filter(table -> table.from() < needed && table.sequence() + 1 >= needed).toList();
+            List<Table> earlier = tables.stream()
+                    .filter(table -> table.from() < needed && table.sequence() + 1 >= needed)
+                    .toList();
             if (earlier.isEmpty()) {
                 return tables; // Earlier damage has hit a table of each chain, so spare all others.
             }
