@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -55,6 +56,9 @@ public final class StreamedRange {
     private boolean reading;
 
     private boolean closed;
+
+    /** This response and a read in progress. The last one closes the scan: the event loop may have stopped by then. */
+    private final AtomicInteger scanUsers = new AtomicInteger(1);
 
     private StreamedRange(
             Framing framing, RangeScan scan, Executor reads, RangeResponse last, long bytes, long largestPair) {
@@ -149,10 +153,11 @@ public final class StreamedRange {
             return;
         }
         reading = true;
+        scanUsers.incrementAndGet();
         try {
             reads.execute(() -> readPart(call));
         } catch (RejectedExecutionException e) {
-            reading = false;
+            releaseScan();
             end(call, ServerError.STOPPED.status());
         }
     }
@@ -173,12 +178,11 @@ public final class StreamedRange {
         } catch (Throwable e) {
             next = () -> end(call, GrpcErrors.statusOf("range", e));
         }
+        releaseScan();
         Runnable action = next;
         call.eventLoop().execute(() -> {
             reading = false;
-            if (closed) {
-                scan.close();
-            } else {
+            if (!closed) {
                 action.run();
             }
         });
@@ -230,9 +234,13 @@ public final class StreamedRange {
     void close() {
         if (!closed) {
             closed = true;
-            if (!reading) {
-                scan.close();
-            }
+            releaseScan();
+        }
+    }
+
+    private void releaseScan() {
+        if (scanUsers.decrementAndGet() == 0) {
+            scan.close();
         }
     }
 }
