@@ -89,6 +89,10 @@ public final class SpaceMonitor {
             return StorageSpace.UNLIMITED;
         }
         long usable = free + spares.bytes();
+        if (free < reserve / 2) {
+            // Only the log can use these files. Snapshots and the state machine would fail on a full disk.
+            spares.deleteAll();
+        }
         level = levelOf(usable - ownBytes, reserve, level);
         return new StorageSpace(disk.location(), usable, reserve + ownBytes, level);
     }

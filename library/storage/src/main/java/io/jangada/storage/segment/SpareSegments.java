@@ -8,6 +8,8 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Files of removed segments that are kept for reuse. Overwriting them needs no new disk space and no zeros.
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * new one.
  */
 public final class SpareSegments {
+    private static final Logger LOG = LoggerFactory.getLogger(SpareSegments.class);
+
     private final Disk disk;
     private final int segmentBytes;
     private final int limit;
@@ -101,6 +105,17 @@ public final class SpareSegments {
     /** Returns the disk space of all spare segments in bytes. */
     public synchronized long bytes() {
         return (long) names.size() * segmentBytes;
+    }
+
+    /** Deletes all spare segments. A file that cannot be deleted stays until the next start. */
+    public void deleteAll() {
+        for (String name = take(); name != null; name = take()) {
+            try {
+                disk.delete(name);
+            } catch (IOException e) {
+                LOG.warn("cannot delete the spare segment {} in {}", name, disk.location(), e);
+            }
+        }
     }
 
     /** Removes and returns the name of a spare segment, or returns null if there is none. */

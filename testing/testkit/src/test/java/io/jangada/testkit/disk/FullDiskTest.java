@@ -8,6 +8,7 @@ import io.jangada.api.StateSnapshot;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
@@ -89,6 +90,20 @@ class FullDiskTest {
                 leave(room[i]);
                 assertThat(log.space()).as("step " + i).isEqualTo(new StorageSpace("sim", room[i], RESERVE, levels[i]));
             }
+        }
+    }
+
+    @Test
+    void aFullDiskGetsTheSpaceOfSpareSegments() throws IOException {
+        try (SegmentedLog log = open()) {
+            while (last < 20) {
+                append(log, 4_000);
+            }
+            log.write(new WriteBatch(++sequence, null, new LogBase(last, 1, false), WriteBatch.KEEP_ALL, List.of()));
+            append(log, 10);
+            assertThat(disk.list()).anyMatch(name -> name.endsWith(".spare"));
+            leave(0);
+            assertThat(log.space().usableBytes()).isPositive().isEqualTo(disk.usableBytes());
         }
     }
 
