@@ -116,9 +116,10 @@ final class MembershipChanges {
         }
         ChangePlan plan = ChangePlan.of(latest.membership(), change.steps());
         ChangeRefusal refusal = plan.refusal();
-        if (refusal == ChangeRefusal.NOTHING_TO_CHANGE
-                && change.steps().stream().anyMatch(this::awaitsPromotion)) {
-            return ChangeRefusal.CHANGE_OPEN;
+        for (MembershipStep step : change.steps()) {
+            if (refusal == ChangeRefusal.NOTHING_TO_CHANGE && awaitsPromotion(step)) {
+                return ChangeRefusal.CHANGE_OPEN;
+            }
         }
         if (refusal == null && !change.force()) {
             refusal = risk(plan.next(), change);
