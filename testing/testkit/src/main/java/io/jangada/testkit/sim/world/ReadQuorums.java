@@ -33,8 +33,12 @@ public final class ReadQuorums {
 
     private record Request(NodeId from, long id) {}
 
-    /** A confirmed read, with the nodes that had followed its leader recently enough. */
-    private record Confirmation(NodeId leader, long askedNanos, Set<NodeId> followers) {}
+    /**
+     * A confirmed read, with the nodes that had followed its leader recently enough.
+     *
+     * @param sinceNanos the time from which on the memberships count. A lease can stem from the previous one
+     */
+    private record Confirmation(NodeId leader, long askedNanos, long sinceNanos, Set<NodeId> followers) {}
 
     private final Scheduler scheduler;
     private final long promiseNanos;
@@ -85,7 +89,7 @@ public final class ReadQuorums {
                 followers.add(node);
             }
         }
-        unchecked.add(new Confirmation(leader, askedNanos, followers));
+        unchecked.add(new Confirmation(leader, askedNanos, askedNanos - (byLease ? promiseNanos : 0), followers));
     }
 
     /** Records the status of a node, and checks the reads that it has confirmed. */
@@ -97,7 +101,7 @@ public final class ReadQuorums {
         for (Confirmation read : unchecked) {
             if (read.leader().equals(status.self())) {
                 Collection<Membership> inForce = known.tailMap(
-                                Objects.requireNonNullElse(known.lowerKey(read.askedNanos()), 0L))
+                                Objects.requireNonNullElse(known.lowerKey(read.sinceNanos()), 0L))
                         .values();
                 if (inForce.stream().noneMatch(membership -> Majority.of(membership, read.followers()))) {
                     throw new SafetyViolation(
