@@ -1,5 +1,7 @@
 package io.jangada.storage.segment;
 
+import static io.jangada.api.internal.GroupScope.inGroup;
+
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
@@ -113,7 +115,7 @@ public final class SpareSegments {
             try {
                 disk.delete(name);
             } catch (IOException e) {
-                LOG.warn("cannot delete the spare segment {} in {}", name, disk.location(), e);
+                LOG.warn(inGroup("cannot delete the spare segment {} in {}"), name, disk.location(), e);
             }
         }
     }
