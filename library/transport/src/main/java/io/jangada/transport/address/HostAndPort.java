@@ -29,6 +29,11 @@ public record HostAndPort(String host, int port) {
         return parts != null && parts.isPrintable() && parts.hasValidBrackets() ? parts.unresolved() : null;
     }
 
+    /** Returns a host in the form of certificates and SNI, which omit the final dot of an absolute name (RFC 6066). */
+    public static String withoutFinalDot(String host) {
+        return host.length() > 1 && host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+    }
+
     /** Returns whether the host is in brackets, or has neither a colon nor a bracket at one of its ends. */
     public boolean hasValidBrackets() {
         return isInBrackets() || !(host.startsWith("[") || host.endsWith("]") || host.contains(":"));

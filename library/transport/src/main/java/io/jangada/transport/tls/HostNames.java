@@ -1,5 +1,6 @@
 package io.jangada.transport.tls;
 
+import io.jangada.transport.address.HostAndPort;
 import io.netty.util.NetUtil;
 import java.util.Arrays;
 import java.util.List;
@@ -23,8 +24,8 @@ public final class HostNames {
         if (!name.get(0).equals(DNS_NAME)) {
             return false;
         }
-        String pattern = value.toLowerCase(Locale.ROOT);
-        String wanted = host.toLowerCase(Locale.ROOT);
+        String pattern = HostAndPort.withoutFinalDot(value).toLowerCase(Locale.ROOT);
+        String wanted = HostAndPort.withoutFinalDot(host).toLowerCase(Locale.ROOT);
         int dot = wanted.indexOf('.');
         return pattern.equals(wanted) || (dot > 0 && pattern.equals("*" + wanted.substring(dot)));
     }

@@ -1,5 +1,6 @@
 package io.jangada.transport.x509;
 
+import io.jangada.transport.address.HostAndPort;
 import io.netty.util.NetUtil;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
@@ -120,7 +121,7 @@ final class CertificateWriter {
     private static byte[] hostName(String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         return address == null
-                ? Der.field(DNS_NAME, host.getBytes(StandardCharsets.US_ASCII))
+                ? Der.field(DNS_NAME, HostAndPort.withoutFinalDot(host).getBytes(StandardCharsets.US_ASCII))
                 : Der.field(IP_ADDRESS, address);
     }
 

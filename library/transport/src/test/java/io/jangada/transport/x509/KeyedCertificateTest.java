@@ -61,7 +61,7 @@ class KeyedCertificateTest {
     @Test
     void namesAddressesAndUrisAreAlternativeNames() throws Exception {
         X509Certificate issued = AUTHORITY
-                .issue(peer("n1.example.org", "10.0.0.1", "fd00::1").withUris(List.of("jangada:member:n1")))
+                .issue(peer("n1.example.org.", "10.0.0.1", "fd00::1").withUris(List.of("jangada:member:n1")))
                 .certificate();
         assertThat(issued.getSubjectAlternativeNames())
                 .containsExactlyInAnyOrder(

@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.transport.address.HostAndPort;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +19,8 @@ public record ConsoleSettings(boolean enabled, boolean withoutAuth, Set<String> 
     }
 
     /**
-     * Returns {@code localhost}, the hosts of the server's own URLs, and the names in a list.
+     * Returns {@code localhost}, the hosts of the server's own URLs, and the names in a list, each with and without
+     * a final dot.
      *
      * @param names host names, separated by commas
      * @throws IllegalArgumentException if a part is not a host name
@@ -38,6 +40,10 @@ public record ConsoleSettings(boolean enabled, boolean withoutAuth, Set<String> 
                 throw new IllegalArgumentException(
                         "'" + name + "' is not a host name like db.example.org, without scheme, port and wildcard");
             }
+        }
+        for (String host : List.copyOf(hosts)) {
+            hosts.add(HostAndPort.withoutFinalDot(host));
+            hosts.add(HostAndPort.withoutFinalDot(host) + ".");
         }
         return hosts;
     }
