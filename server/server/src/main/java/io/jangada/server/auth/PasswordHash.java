@@ -7,18 +7,15 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.regex.Pattern;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * Hashes of passwords, such as {@code pbkdf2-sha256$200000$<salt>$<hash>}. The text contains everything that is needed
- * to check a password, so later versions can use other algorithms for new passwords. One hash takes about 0.06 s of CPU
+ * to check a password, so later versions can use other algorithms for new passwords. One hash takes about 0.04 s of CPU
  * time. Passwords from etcd have bcrypt hashes, such as {@code $2a$10$<salt and hash>}.
  */
 public final class PasswordHash {
     private static final String ALGORITHM = "pbkdf2-sha256";
-    private static final String JDK_NAME = "PBKDF2WithHmacSHA256";
 
     /** Tests can set the property to log in faster. */
     private static final int ROUNDS = Math.max(1_000, Integer.getInteger("jangada.password.rounds", 200_000));
@@ -86,14 +83,12 @@ public final class PasswordHash {
     }
 
     private static byte[] compute(String password, byte[] salt, int rounds) {
-        // The JDK rejects an empty password.
-        PBEKeySpec spec = new PBEKeySpec(("." + password).toCharArray(), salt, rounds, HASH_BYTES * Byte.SIZE);
+        // The dot is part of the format, because the JDK rejects an empty key.
+        byte[] key = ("." + password).getBytes(StandardCharsets.UTF_8);
         try {
-            return SecretKeyFactory.getInstance(JDK_NAME).generateSecret(spec).getEncoded();
+            return Pbkdf2.derive(key, salt, rounds);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java platform does not have " + JDK_NAME, e);
-        } finally {
-            spec.clearPassword();
+            throw new IllegalStateException("cannot hash a password with the SHA-256 of this Java", e);
         }
     }
 }
