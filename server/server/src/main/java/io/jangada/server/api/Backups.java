@@ -86,7 +86,7 @@ final class Backups {
         observer.setOnReadyHandler(blobs::look);
         observer.setOnCancelHandler(blobs::look);
         blobs.look();
-        Caller caller = Caller.current();
+        Caller caller = Caller.current().atArrival();
         Thread thread = new Thread(() -> run(caller, blobs), "jangada-backup");
         thread.setDaemon(true);
         try {

@@ -68,7 +68,7 @@ public final class AccessControl {
     User userOf(Caller caller, AuthState state) {
         String token = caller.token();
         if (token != null) {
-            TokenClaims claims = tokens.check(token, state);
+            TokenClaims claims = tokens.check(token, state, caller.age());
             User user = claims == null ? null : state.users().get(claims.user());
             if (claims == null || user == null) {
                 throw new ServerException(ServerError.INVALID_TOKEN);

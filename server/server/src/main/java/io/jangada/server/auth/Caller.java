@@ -5,6 +5,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.OptionalLong;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param token the token from the metadata
  * @param session the TLS session, whose certificate can identify the user
  * @param remote the address of the client
+ * @param arrivalNanos the {@link System#nanoTime} at which the token must have been valid; if empty, that of each check
  */
 public record Caller(
         boolean isServer,
         @Nullable String token,
         @Nullable SSLSession session,
-        @Nullable SocketAddress remote) {
+        @Nullable SocketAddress remote,
+        OptionalLong arrivalNanos) {
     /** A client without credentials. */
     public static final Caller UNKNOWN = new Caller(false, null, null, null);
 
@@ -30,6 +34,25 @@ public record Caller(
 
     private static final AsciiString TOKEN = AsciiString.cached("token");
     private static final String BEARER = "Bearer ";
+
+    /** Creates a caller whose token must be valid at each check. */
+    public Caller(
+            boolean isServer, @Nullable String token, @Nullable SSLSession session, @Nullable SocketAddress remote) {
+        this(isServer, token, session, remote, OptionalLong.empty());
+    }
+
+    /**
+     * Returns this caller for one request that has just arrived: a token that is valid now does not expire for it. Do
+     * not use it for a stream of requests, which would then accept the token without a time limit.
+     */
+    public Caller atArrival() {
+        return token == null ? this : new Caller(isServer, token, session, remote, OptionalLong.of(System.nanoTime()));
+    }
+
+    /** Returns the time since {@link #atArrival}, or zero. */
+    Duration age() {
+        return arrivalNanos.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - arrivalNanos.getAsLong());
+    }
 
     /** Returns the common name of the verified client certificate, or null if there is none. */
     @Nullable

@@ -112,7 +112,7 @@ final class JwtTokens implements Tokens {
     }
 
     @Override
-    public @Nullable TokenClaims check(String token, AuthState state) {
+    public @Nullable TokenClaims check(String token, AuthState state, Duration age) {
         TextDigest digest = TextDigest.of(token);
         Checked known = checked.get(digest);
         if (known == null) {
@@ -122,8 +122,8 @@ final class JwtTokens implements Tokens {
             }
             checked.put(digest, known);
         }
-        long now = now();
-        return known.notBefore() <= now && now < known.expiresAt() ? known.claims() : null;
+        long arrival = clock.instant().minus(age).getEpochSecond();
+        return known.notBefore() <= now() && arrival < known.expiresAt() ? known.claims() : null;
     }
 
     /** Returns the content of a token, or null if its signature or its content is invalid. */

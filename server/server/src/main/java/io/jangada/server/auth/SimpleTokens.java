@@ -97,7 +97,7 @@ final class SimpleTokens implements Tokens {
     }
 
     @Override
-    public @Nullable TokenClaims check(String token, AuthState state) {
+    public @Nullable TokenClaims check(String token, AuthState state, Duration age) {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(token);
@@ -117,18 +117,19 @@ final class SimpleTokens implements Tokens {
         }
         byte[] id = new byte[ID_BYTES];
         content.get(id);
-        if (!isValid(Bytes.wrap(id), content.getLong(), state)) {
+        if (!isValid(Bytes.wrap(id), content.getLong(), state, age)) {
             return null;
         }
         long revision = content.getLong();
         return new TokenClaims(StandardCharsets.UTF_8.decode(content).toString(), revision);
     }
 
-    private boolean isValid(Bytes id, long issuedAt, AuthState state) {
+    private boolean isValid(Bytes id, long issuedAt, AuthState state, Duration age) {
         long expiresAt = Math.max(issuedAt + validSeconds, state.tokens().getOrDefault(id, 0L));
         long left = expiresAt - now();
         if (left <= 0) {
-            return false;
+            // A request that has waited for long must not extend a token that has expired meanwhile.
+            return clock.instant().minus(age).getEpochSecond() < expiresAt;
         }
         // Only an extension removes expired tokens, so one is always possible.
         int free = Math.max(1, MAX_EXTENDED - state.tokens().size());

@@ -4,6 +4,7 @@ import io.jangada.kv.auth.AuthState;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.server.config.TokenSettings;
 import io.jangada.server.net.ClientBudget;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,17 @@ public interface Tokens {
     String issue(TokenClaims claims, AuthState state);
 
     /** Returns the content of a token, or null if it is invalid or has expired. */
+    default @Nullable TokenClaims check(String token, AuthState state) {
+        return check(token, state, Duration.ZERO);
+    }
+
+    /**
+     * Returns the content of a token, or null if it is invalid or had expired when its request arrived.
+     *
+     * @param age the time since the request arrived
+     */
     @Nullable
-    TokenClaims check(String token, AuthState state);
+    TokenClaims check(String token, AuthState state, Duration age);
 
     /** Returns a change that extends the validity of the tokens that clients have used on this member. */
     Optional<AuthRequest> extension();

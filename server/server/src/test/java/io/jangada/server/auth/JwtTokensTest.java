@@ -253,6 +253,7 @@ class JwtTokensTest {
         assertThat(tokens.check(token + "!", AuthState.EMPTY)).isNull();
         clock.advance(10);
         assertThat(tokens.check(token, AuthState.EMPTY)).isNull();
+        assertThat(tokens.check(token, AuthState.EMPTY, Duration.ofSeconds(1))).isEqualTo(CLAIMS);
     }
 
     @ParameterizedTest

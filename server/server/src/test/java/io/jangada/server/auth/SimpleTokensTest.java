@@ -67,6 +67,15 @@ class SimpleTokensTest {
     }
 
     @Test
+    void aTokenThatExpiresDuringARequestIsValidForItButIsNotExtended() {
+        String token = tokens.issue(CLAIMS, state());
+        clock.advance(200);
+        assertThat(tokens.check(token, state(), Duration.ofSeconds(50))).isNull();
+        assertThat(tokens.check(token, state(), Duration.ofSeconds(51))).isEqualTo(CLAIMS);
+        assertThat(tokens.extension()).isEmpty();
+    }
+
+    @Test
     void useExtendsATokenOnAllMembers() {
         String token = tokens.issue(CLAIMS, state());
         clock.advance(40);

@@ -43,7 +43,7 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
     private final StreamObserver<T> observer;
     private final IncomingCall context;
     private final EventLoop eventLoop;
-    private final Caller caller = Caller.current();
+    private final Caller caller = Caller.current().atArrival();
     private final long deadlineNanos;
     /** Releases the memory of the response objects, or of the work for a call that was canceled. */
     private volatile Runnable release = () -> {};
