@@ -16,6 +16,14 @@ public record DurationCounts(List<Long> limitsNanos, List<Long> buckets, long su
         return buckets.stream().mapToLong(Long::longValue).sum();
     }
 
+    /** Returns the number of durations above the limit of a bucket. */
+    public long countAbove(long limitNanos) {
+        return IntStream.range(0, limitsNanos.size())
+                .filter(bucket -> limitsNanos.get(bucket) >= limitNanos)
+                .mapToLong(bucket -> buckets.get(bucket + 1))
+                .sum();
+    }
+
     /** Returns the durations of this and another histogram with the same buckets. */
     public DurationCounts plus(DurationCounts other) {
         return combine(other, 1);

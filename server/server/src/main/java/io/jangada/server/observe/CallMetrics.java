@@ -54,6 +54,10 @@ record CallMetrics(CallCounts calls, MetricsText text) {
                 "etcd_mvcc_range_total",
                 "Calls of Range",
                 calls.of(KVGrpc.getRangeMethod()).started());
+        text.counter(
+                "etcd_mvcc_txn_total",
+                "Calls of Txn",
+                calls.of(KVGrpc.getTxnMethod()).started());
         text.gauge(
                 "etcd_debugging_mvcc_watch_stream_total",
                 "Open calls of Watch",

@@ -5,19 +5,23 @@ import static io.jangada.server.observe.MetricsText.label;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.StorageSpace;
 import io.jangada.core.model.NodeId;
+import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.kv.AppliedCounts;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.server.api.ApiVersion;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.measure.CallCounts;
+import io.jangada.server.measure.DurationCounts;
 import java.util.Map;
 
 /** Writes the metrics of the member, its store and its peers with the names, labels and meanings of etcd. */
 record EtcdMetrics(Backend backend, MetricsText text) {
 
-    void write(NodeMeasurements node, LeaderCounts leaders) {
+    void write(NodeMeasurements node, LeaderCounts leaders, CallCounts calls) {
         writeMember(leaders);
         writeProposals();
+        writeDelays(node, calls.of(KVGrpc.getRangeMethod()).durations());
         writeDisk(node);
         writeKeys();
         writeLeases(leaders.leases());
@@ -63,6 +67,17 @@ record EtcdMetrics(Backend backend, MetricsText text) {
                 "etcd_server_read_indexes_failed_total",
                 "Linearizable reads that have failed for lack of a leader or a majority",
                 requests.failedReads());
+    }
+
+    private void writeDelays(NodeMeasurements node, DurationCounts ranges) {
+        text.counter(
+                "etcd_server_slow_apply_total",
+                "Batches of entries that took more than 100 ms to apply, and calls of Range that took as long",
+                node.slowApplies.sum() + ranges.countAbove(NodeMeasurements.SLOW_APPLY_NANOS));
+        text.counter(
+                "etcd_server_heartbeat_send_failures_total",
+                "Heartbeats that this member, as the leader, sent more than two intervals after the previous one",
+                node.lateHeartbeats.sum());
     }
 
     private void writeDisk(NodeMeasurements node) {

@@ -2,6 +2,7 @@ package io.jangada.server.observe;
 
 import io.jangada.server.measure.DurationCounts;
 import java.math.BigDecimal;
+import java.util.regex.Pattern;
 
 /**
  * Writes metrics in Prometheus' text format, version 0.0.4. Micrometer cannot write etcd's metrics: it removes the
@@ -10,6 +11,10 @@ import java.math.BigDecimal;
  */
 final class MetricsText {
     private static final double NANOS_PER_SECOND = 1e9;
+
+    /** A number with a point that is the value of a sample, or of a label of a bucket or quantile. */
+    private static final Pattern FRACTION =
+            Pattern.compile("(?m)(?<= )-?\\d+\\.\\d+(E\\d+)?$|(?<=[{,](le|quantile)=\")\\d+\\.\\d+(E\\d+)?(?=\")");
 
     private final StringBuilder text = new StringBuilder();
     private String current = "";
@@ -71,9 +76,20 @@ final class MetricsText {
         if (!labels.isEmpty()) {
             text.append('{').append(labels).append('}');
         }
-        text.append(' ')
-                .append(value == Double.POSITIVE_INFINITY ? "+Inf" : Double.toString(value))
-                .append('\n');
+        text.append(' ').append(number(value)).append('\n');
+    }
+
+    /** Writes whole numbers as integers, because scripts compare them as text. */
+    private static String number(double value) {
+        if (Math.abs(value) < 0x1p63 && value == Math.rint(value)) {
+            return Long.toString((long) value);
+        }
+        return value == Double.POSITIVE_INFINITY ? "+Inf" : Double.toString(value);
+    }
+
+    /** Adds the metrics that Micrometer has written, with the same form of numbers as the others. */
+    void addAll(String metrics) {
+        text.append(FRACTION.matcher(metrics).replaceAll(found -> number(Double.parseDouble(found.group()))));
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.jangada.server.observe;
 
 import io.jangada.api.MetricsListener;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.RoleName;
+import io.jangada.server.api.call.Backend;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.measure.DurationHistogram;
 import java.util.Map;
@@ -11,12 +13,24 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The measurements of the node that etcd's metrics and the console need. Thread-safe. */
 final class NodeMeasurements implements MetricsListener {
+    /** The default of etcd's {@code warning-apply-duration}. */
+    static final long SLOW_APPLY_NANOS = 100_000_000;
+
     final DurationHistogram syncs = DurationHistogram.forDisks();
     final DurationHistogram applies = DurationHistogram.forDisks();
     final LongAdder logBytes = new LongAdder();
+    final LongAdder slowApplies = new LongAdder();
+    final LongAdder lateHeartbeats = new LongAdder();
 
     private final ClusterView clusterView;
+    private final long maxHeartbeatGapNanos;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+
+    /** After the construction, only the event loop uses these fields. */
+    private boolean leads;
+
+    private boolean ledInLastTurn;
+    private long lastTurnNanos;
 
     /** The latest totals of another member. */
     record Peer(
@@ -26,8 +40,10 @@ final class NodeMeasurements implements MetricsListener {
             long droppedMessages,
             DurationHistogram roundTrips) {}
 
-    NodeMeasurements(ClusterView clusterView) {
-        this.clusterView = clusterView;
+    NodeMeasurements(Backend backend) {
+        this.clusterView = backend.clusterView();
+        this.maxHeartbeatGapNanos = 2 * backend.timing().heartbeatIntervalNanos();
+        this.leads = backend.node().status().raft().leads();
     }
 
     @Override
@@ -40,6 +56,27 @@ final class NodeMeasurements implements MetricsListener {
     @Override
     public void entriesApplied(long entries, long nanos) {
         applies.record(nanos);
+        if (nanos > SLOW_APPLY_NANOS) {
+            slowApplies.increment();
+        }
+    }
+
+    @Override
+    public void roleChanged(RoleName role, long term) {
+        leads = role == RoleName.LEADER;
+    }
+
+    /** The loop of a leader turns for each heartbeat. So a long time between two turns has delayed one to each peer. */
+    @Override
+    public void loopWorked(long nanos) {
+        if (leads || ledInLastTurn) {
+            long now = System.nanoTime();
+            if (ledInLastTurn && now - lastTurnNanos > maxHeartbeatGapNanos) {
+                lateHeartbeats.add(peers.size());
+            }
+            lastTurnNanos = now;
+            ledInLastTurn = leads;
+        }
     }
 
     @Override

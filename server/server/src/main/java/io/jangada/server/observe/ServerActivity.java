@@ -51,7 +51,7 @@ public final class ServerActivity implements AutoCloseable {
     private ServerActivity(Backend backend, CallCounts calls, Map<String, Supplier<Instant>> expiries) {
         this.backend = backend;
         this.calls = calls;
-        this.node = new NodeMeasurements(backend.clusterView());
+        this.node = new NodeMeasurements(backend);
         this.leaders = new LeaderCounts(backend.store().appliedCounts());
         this.expiries = Map.copyOf(expiries);
     }
@@ -111,11 +111,12 @@ public final class ServerActivity implements AutoCloseable {
 
     private String collect() {
         MetricsText text = new MetricsText();
-        new EtcdMetrics(backend, text).write(node, leaders);
+        new EtcdMetrics(backend, text).write(node, leaders, calls);
         new CallMetrics(calls, text).write();
         new ServerMetrics(backend, text).write(expiries);
         ProcessMetrics.write(text);
-        return text + libraryMeters();
+        text.addAll(libraryMeters());
+        return text.toString();
     }
 
     private String libraryMeters() {

@@ -13,6 +13,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.TxnRequest;
 import io.jangada.server.api.TestPort;
 import java.io.IOException;
 import java.net.URI;
@@ -86,6 +87,7 @@ class MetricsEndpointTest {
             assertThat(types.containsKey(name) || types.containsKey(name.replaceAll("_(bucket|count|sum)$", "")))
                     .as(line)
                     .isTrue();
+            assertThat(line).doesNotContainPattern("\\.0$|le=\"\\d+\\.0\"");
             Double value = Double.valueOf(sample.group(4).replace("+Inf", "Infinity"));
             assertThat(samples.put(sample.group(1), value)).as(line).isNull();
         }
@@ -167,6 +169,20 @@ class MetricsEndpointTest {
         assertThat(after.of("etcd_mvcc_db_total_size_in_bytes"))
                 .isGreaterThan(before.of("etcd_mvcc_db_total_size_in_bytes"))
                 .isGreaterThanOrEqualTo(after.of("etcd_mvcc_db_total_size_in_use_in_bytes"));
+    }
+
+    @Test
+    void wholeNumbersOfMicrometerAreIntegers() {
+        MetricsText text = new MetricsText();
+        text.addAll("a{v=\"1.0\",le=\"1.0\"} 2.147483648E9\nb{quantile=\"0.5\"} -1.0\nc 1.0E-4\nd 0.25\n");
+        assertThat(text).hasToString("a{v=\"1.0\",le=\"1\"} 2147483648\nb{quantile=\"0.5\"} -1\nc 1.0E-4\nd 0.25\n");
+    }
+
+    @Test
+    void transactionsAreCounted() throws Exception {
+        put("a");
+        kv().txn(TxnRequest.getDefaultInstance());
+        assertThat(page().of("etcd_mvcc_txn_total")).isEqualTo(1);
     }
 
     @Test
