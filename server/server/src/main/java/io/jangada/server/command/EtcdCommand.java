@@ -43,7 +43,7 @@ final class EtcdCommand implements Callable<Integer> {
         line.setExpandAtFiles(false);
         line.setPosixClusteredShortOptionsAllowed(false);
         line.getCommandSpec()
-                .addOption(OptionSpec.builder("-h", "-help", "--help")
+                .addOption(OptionSpec.builder("-h", "--h", "-help", "--help")
                         .usageHelp(true)
                         .description("Print this text.")
                         .build())

@@ -35,6 +35,7 @@ final class EtcdFlags {
         boolean rejects(String value) {
             return harmless != null
                     && !value.equals(harmless)
+                    && !(harmless.equals("*") && List.of(value.split(",", -1)).contains("*"))
                     && !(harmless.equals("false") && value.matches("0|[fF]|False|FALSE"));
         }
     }

@@ -2,6 +2,7 @@ package io.jangada.server.command;
 
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.GoDuration;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.NearestName;
 import io.jangada.server.config.OddCharacter;
@@ -12,6 +13,7 @@ import io.jangada.server.config.YamlEntry;
 import io.jangada.server.config.YamlFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,14 +36,7 @@ final class EtcdSettings {
     /** The setting initial-cluster of etcd's sample files. With another name, etcd ignores it. */
     private static final String DEFAULT_CLUSTER = "default=http://localhost:2380";
 
-    /** The settings for which 0 means the default or no limit in etcd, and is invalid in this server. */
-    private static final Set<Setting> ZERO_IS_DEFAULT = Set.of(
-            Setting.SNAPSHOT_COUNT,
-            Setting.MAX_SNAPSHOTS,
-            Setting.MAX_TXN_OPS,
-            Setting.MAX_REQUEST_BYTES,
-            Setting.AUTH_TOKEN_TTL,
-            Setting.WATCH_PROGRESS_NOTIFY_INTERVAL);
+    private static final String SLOW_REQUEST = "warning-unary-request-duration";
 
     private final Settings settings = new Settings();
     private final List<Other> others = new ArrayList<>();
@@ -68,7 +63,8 @@ final class EtcdSettings {
     /** Reads a configuration, and passes on the settings of the log before it logs anything. */
     static ServerConfig read(Map<String, String> flags, Map<String, String> environment, Consumer<LogSettings> log) {
         EtcdSettings given = new EtcdSettings();
-        String file = flags.getOrDefault(CONFIG_FILE, environment.getOrDefault(variable(CONFIG_FILE), ""));
+        String flag = flags.getOrDefault(CONFIG_FILE, "");
+        String file = flag.isEmpty() ? environment.getOrDefault(variable(CONFIG_FILE), "") : flag;
         if (file.isEmpty()) {
             given.addVariables(flags, environment);
             flags.forEach((name, value) -> given.add(name, value, "flag --" + name));
@@ -103,6 +99,12 @@ final class EtcdSettings {
         if (value(Setting.INITIAL_CLUSTER).equals(DEFAULT_CLUSTER)
                 && !value(Setting.NAME).equals("default")) {
             settings.remove(Setting.INITIAL_CLUSTER);
+        }
+        if (value(Setting.AUTO_COMPACTION_MODE).equals("revision")) {
+            Setting retention = Setting.AUTO_COMPACTION_RETENTION;
+            settings.get(retention)
+                    .ifPresent(given -> settings.put(
+                            retention, values(retention, given.place()).revisions(given.value()), given.place()));
         }
         ServerConfig config = ConfigReader.read(null, settings, Map.of());
         boolean restart = Files.exists(config.dataDir().resolve(ServerConfig.IDENTITY_FILE));
@@ -176,15 +178,15 @@ final class EtcdSettings {
     private void addFile(Path path) {
         Map<String, YamlEntry> seen = new HashMap<>();
         for (YamlEntry entry : new YamlFile(path, "--" + CONFIG_FILE).entries()) {
-            switch (entry.key()) {
+            switch (keyOf(entry)) {
                 case "client-transport-security" ->
-                    entry.section().forEach(inner -> addEntry(clientFlag(inner.key()), inner, seen));
+                    entry.section().forEach(inner -> addEntry(clientFlag(keyOf(inner)), inner, seen));
                 case "peer-transport-security" ->
-                    entry.section().forEach(inner -> addEntry(peerFlag(inner.key()), inner, seen));
+                    entry.section().forEach(inner -> addEntry(peerFlag(keyOf(inner)), inner, seen));
                 case "socket-options" ->
-                    entry.section().forEach(inner -> addEntry("socket-" + inner.key(), inner, seen));
+                    entry.section().forEach(inner -> addEntry("socket-" + keyOf(inner), inner, seen));
                 case "discovery-config" -> entry.section().forEach(inner -> addDiscovery(inner, seen));
-                default -> addEntry(entry.key(), entry, seen);
+                default -> addEntry(keyOf(entry), entry, seen);
             }
         }
     }
@@ -203,9 +205,9 @@ final class EtcdSettings {
 
     /** Adds the keys that enable discovery. The others have no effect without them. */
     private void addDiscovery(YamlEntry entry, Map<String, YamlEntry> seen) {
-        switch (entry.key()) {
+        switch (keyOf(entry)) {
             case "client" -> entry.section().forEach(inner -> addDiscovery(inner, seen));
-            case "token", "endpoints" -> addEntry("discovery-" + entry.key(), entry, seen);
+            case "token", "endpoints" -> addEntry("discovery-" + keyOf(entry), entry, seen);
             default -> logIgnored("a key of discovery-config", entry.place(), "it matters only with discovery");
         }
     }
@@ -216,16 +218,29 @@ final class EtcdSettings {
         if (setting.isEmpty() && EtcdFlags.rule(currentName).isEmpty()) {
             throw unknownKey(name, entry);
         }
-        Optional<String> value = setting.isPresent()
-                ? entry.valueOf(setting.get())
-                : EtcdFlags.isSwitch(currentName) ? entry.switchValue() : entry.text();
-        if (value.isPresent() && !meansDefault(currentName, value.get(), entry.place())) {
-            YamlEntry first = setting.isPresent() ? seen.putIfAbsent(currentName, entry) : null;
+        Optional<String> value = setting.isPresent() ? entry.valueOf(setting.get()) : otherValue(currentName, entry);
+        if (value.isPresent()) {
+            // A generated file has 0 for the unused one of two names of a setting.
+            boolean isSet = setting.flatMap(known -> new EtcdValues(change -> {}).convert(known, value.get()))
+                    .isPresent();
+            YamlEntry first = isSet ? seen.putIfAbsent(currentName, entry) : null;
             if (first != null && !first.text().equals(entry.text())) {
                 throw YamlFile.setTwice(currentName, first, entry);
             }
             add(name, value.get(), entry.place());
         }
+    }
+
+    private static Optional<String> otherValue(String name, YamlEntry entry) {
+        if (name.equals(SLOW_REQUEST)) {
+            return entry.time();
+        }
+        return EtcdFlags.isSwitch(name) ? entry.switchValue() : entry.text();
+    }
+
+    /** Go compares the keys of a file without regard to case. */
+    private static String keyOf(YamlEntry entry) {
+        return entry.key().toLowerCase(Locale.ROOT);
     }
 
     private static ConfigException unknownKey(String name, YamlEntry entry) {
@@ -244,27 +259,30 @@ final class EtcdSettings {
             addDefault(Setting.LOG_LEVEL, "debug");
         } else if (name.equals("logger") && value.equals("zap")) {
             addDefault(Setting.LOG_FORMAT, "json");
-        } else if (name.equals("warning-unary-request-duration") && !value.matches("0s?")) {
-            addDefault(Setting.SLOW_REQUEST, LogSettings.slowRequestMillis(name, given));
+        } else if (name.equals(SLOW_REQUEST)) {
+            long nanos = GoDuration.nanos(value)
+                    .orElseThrow(() -> new ConfigException(given.place() + ": " + name + " '" + value
+                            + "' cannot be used: it must be a time such as 300ms or 5s"));
+            if (nanos == 0) {
+                return false;
+            }
+            long millis = Math.max(1, Duration.ofNanos(nanos).toMillis());
+            addDefault(
+                    Setting.SLOW_REQUEST,
+                    Long.toString(Math.min(millis, Setting.SLOW_REQUEST.range().most())));
         } else {
             return false;
         }
         return true;
     }
 
-    /** Returns whether the value stands for the default, as an empty one does in etcd. */
-    private boolean meansDefault(String name, String value, String place) {
-        Optional<Setting> setting = Setting.ofKey(name).filter(ZERO_IS_DEFAULT::contains);
-        if (setting.isPresent() && value.matches("0(ns|s|m)?")) {
-            logIgnored(name, place, "0 means the default, " + setting.get().defaultText());
-            return true;
-        }
-        return value.isBlank();
+    private EtcdValues values(Setting setting, String place) {
+        return new EtcdValues(change -> logLines.add(() -> LOG.warn(setting.key() + " ({}) {}", place, change)));
     }
 
     private void add(String givenName, String value, String place) {
         String name = EtcdFlags.currentName(givenName);
-        if (meansDefault(name, value, place)) {
+        if (value.isBlank()) {
             return;
         }
         Optional<Setting> setting = Setting.ofKey(name);
@@ -272,11 +290,10 @@ final class EtcdSettings {
             if (!addLogFlag(name, new Settings.Given(value, place))) {
                 EtcdFlags.rule(name).ifPresent(rule -> others.add(new Other(name, value, place, rule)));
             }
-        } else if (setting.get() == Setting.SNAPSHOT_COUNT && value.matches("[1-9]")) {
-            logLines.add(() -> LOG.info("snapshot-count ({}) is raised to the minimum, 10", place));
-            settings.put(Setting.SNAPSHOT_COUNT, "10", place);
         } else {
-            settings.put(setting.get(), value, place);
+            values(setting.get(), place)
+                    .convert(setting.get(), value)
+                    .ifPresent(converted -> settings.put(setting.get(), converted, place));
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.jangada.server.config;
 
 import io.jangada.core.config.Timing;
-import java.math.BigDecimal;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -114,10 +113,10 @@ public final class ConfigReader {
                         tokens(),
                         console(tls, listeners, advertised)),
                 new StorageSettings(
-                        number(Setting.SNAPSHOT_COUNT, 10, 1_000_000_000),
+                        number(Setting.SNAPSHOT_COUNT),
                         number(Setting.SNAPSHOT_BYTES, 1 << 10, 1L << 40),
-                        number(Setting.SNAPSHOT_CATCHUP_ENTRIES, 0, 1_000_000_000),
-                        (int) number(Setting.MAX_SNAPSHOTS, 1, 1_000),
+                        number(Setting.SNAPSHOT_CATCHUP_ENTRIES),
+                        (int) number(Setting.MAX_SNAPSHOTS),
                         number(Setting.DISK_RESERVE, 0, 1L << 50),
                         walDir(dataDir)),
                 history());
@@ -219,7 +218,7 @@ public final class ConfigReader {
     }
 
     private TokenSettings tokens() {
-        Duration simpleTtl = Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL, 1, 1_000_000_000));
+        Duration simpleTtl = Duration.ofSeconds(number(Setting.AUTH_TOKEN_TTL));
         return parse(Setting.AUTH_TOKEN, text(Setting.AUTH_TOKEN), text -> TokenSettings.parse(text, simpleTtl));
     }
 
@@ -264,8 +263,8 @@ public final class ConfigReader {
     private ServerLimits limits(Path dataDir) {
         return new ServerLimits(
                 Duration.ofMillis(number(Setting.REQUEST_TIMEOUT, 1, 3_600_000)),
-                Duration.ofMillis(number(Setting.SLOW_REQUEST, 0, 3_600_000)),
-                (int) number(Setting.MAX_REQUEST_BYTES, 1_024, ServerLimits.MAX_REQUEST_BYTES),
+                Duration.ofMillis(number(Setting.SLOW_REQUEST)),
+                (int) number(Setting.MAX_REQUEST_BYTES),
                 (int) number(Setting.MAX_PENDING_REQUESTS, 1, 1_000_000),
                 parse(
                         Setting.WATCH_PROGRESS_NOTIFY_INTERVAL,
@@ -274,7 +273,7 @@ public final class ConfigReader {
                 given(Setting.CORS) ? parse(Setting.CORS, text(Setting.CORS), WebOrigins::parse) : WebOrigins.NONE,
                 // In etcd, a negative number disables the quota.
                 Math.max(0, number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE)),
-                (int) number(Setting.MAX_TXN_OPS, 1, Integer.MAX_VALUE),
+                (int) number(Setting.MAX_TXN_OPS),
                 new BackupSettings(
                         parse(Setting.BACKUP_FORMAT, text(Setting.BACKUP_FORMAT), BackupSettings::isForEtcd),
                         dataDir,
@@ -290,32 +289,17 @@ public final class ConfigReader {
         return (given.isPresent() ? given.get().value() : setting.defaultText()).strip();
     }
 
+    private long number(Setting setting) {
+        return number(setting, setting.range().least(), setting.range().most());
+    }
+
     private long number(Setting setting, long least, long most) {
-        String text = text(setting);
-        long value;
-        try {
-            value = wholeNumber(text);
-        } catch (NumberFormatException | ArithmeticException e) {
-            throw invalid(setting, "it must be a whole number from " + least + " to " + most);
-        }
+        long value = WholeNumber.parseLong(text(setting))
+                .orElseThrow(() -> invalid(setting, "it must be a whole number from " + least + " to " + most));
         if (value < least || value > most) {
             throw invalid(setting, "it must be from " + least + " to " + most);
         }
         return value;
-    }
-
-    /**
-     * Also accepts the forms that YAML and templates produce: 10_000, 10000.0, 1e+04 and 0x2710. Rejects 10.000, whose
-     * point may separate thousands.
-     */
-    static long wholeNumber(String text) {
-        if (text.matches("0x\\p{XDigit}+")) {
-            return Long.decode(text);
-        }
-        if (text.matches("\\d{1,19}(\\.0|(\\.\\d{1,19})?[eE]\\+?\\d{1,2})")) {
-            return new BigDecimal(text).longValueExact();
-        }
-        return Long.parseLong(text.replaceAll("(?<=\\d)_(?=\\d)", ""));
     }
 
     List<HttpUrl> urls(Setting setting, Function<String, HttpUrl> parser) {

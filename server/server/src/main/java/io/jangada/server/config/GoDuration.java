@@ -2,37 +2,52 @@ package io.jangada.server.config;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Reads durations in the format of etcd's settings, such as {@code 5s}, {@code 1h30m}, {@code 1.5h} or {@code 100ms}.
  */
-final class GoDuration {
-    private static final Pattern PART = Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19})(ns|us|µs|ms|s|m|h)");
-    private static final Pattern ALL = Pattern.compile("(?:" + PART.pattern() + "){1,7}");
+public final class GoDuration {
+    /** Go accepts the micro sign and the Greek letter. */
+    private static final Pattern PART =
+            Pattern.compile("(\\d{1,30}(?:\\.\\d{0,30})?|\\.\\d{1,30})(ns|[u\u00b5\u03bc]s|ms|s|m|h)");
+
+    private static final Pattern ALL = Pattern.compile("[+-]?(?:0|(?:" + PART.pattern() + "){1,30})");
 
     private static final Duration MIN = Duration.ofMillis(1);
-    private static final Duration MAX = Duration.ofDays(365);
+
+    /** Longer times have the same effect, and could overflow in a deadline. */
+    private static final Duration MAX = Duration.ofDays(36_500);
 
     private GoDuration() {}
 
+    /** Returns a time of at least a millisecond. */
     static Duration parse(String text) {
-        if (!ALL.matcher(text).matches()) {
-            throw new IllegalArgumentException("it must be a time such as 500ms, 5s, 10m or 1h30m");
+        long nanos = nanos(text)
+                .orElseThrow(() -> new IllegalArgumentException("it must be a time such as 500ms, 5s, 10m or 1h30m"));
+        if (nanos <= 0) {
+            throw new IllegalArgumentException("it must be more than 0s");
         }
-        BigDecimal nanos = BigDecimal.ZERO;
-        Matcher parts = PART.matcher(text);
-        while (parts.find()) {
-            nanos = nanos.add(new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(nanosOf(parts.group(2)))));
-        }
-        if (nanos.signum() == 0 || nanos.compareTo(BigDecimal.valueOf(MAX.toNanos())) > 0) {
-            throw new IllegalArgumentException("it must be more than 0s and at most 8760h, a year");
-        }
-        if (nanos.longValue() < MIN.toNanos()) {
+        if (nanos < MIN.toNanos()) {
             throw new IllegalArgumentException("it is less than 1ms. Write a time with its unit, such as 5s");
         }
-        return Duration.ofNanos(nanos.longValue());
+        return Duration.ofNanos(nanos);
+    }
+
+    /** Returns the nanoseconds of a time, which can be negative, or empty if the text is no time. */
+    public static Optional<Long> nanos(String text) {
+        if (!ALL.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        BigDecimal sum = BigDecimal.ZERO;
+        Matcher parts = PART.matcher(text);
+        while (parts.find()) {
+            sum = sum.add(new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(nanosOf(parts.group(2)))));
+        }
+        long nanos = sum.min(BigDecimal.valueOf(MAX.toNanos())).longValue();
+        return Optional.of(text.startsWith("-") ? -nanos : nanos);
     }
 
     private static long nanosOf(String unit) {

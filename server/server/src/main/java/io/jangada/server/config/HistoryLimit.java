@@ -1,6 +1,7 @@
 package io.jangada.server.config;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * How much history of the store automatic compaction keeps. At most one of the limits is set. Without a limit, nothing
@@ -18,13 +19,9 @@ public record HistoryLimit(Duration time, long revisions) {
      * @throws IllegalArgumentException if the text is neither
      */
     static HistoryLimit ofTime(String text) {
-        if (text.matches("(0+(ms|s|m|h)?){1,3}")) {
-            return NONE;
-        }
-        if (text.matches("\\d+")) {
-            return new HistoryLimit(GoDuration.parse(text + "h"), 0);
-        }
-        return new HistoryLimit(GoDuration.parse(text), 0);
+        String time = text.matches("\\+?\\d+") ? text + "h" : text;
+        boolean zero = GoDuration.nanos(time).equals(Optional.of(0L));
+        return zero ? NONE : new HistoryLimit(GoDuration.parse(time), 0);
     }
 
     /**
@@ -34,14 +31,9 @@ public record HistoryLimit(Duration time, long revisions) {
      */
     static HistoryLimit ofRevisions(String text) {
         String expected = "with --auto-compaction-mode revision, it must be a number of revisions such as 10000";
-        try {
-            long revisions = ConfigReader.wholeNumber(text);
-            if (revisions < 0) {
-                throw new IllegalArgumentException(expected);
-            }
-            return new HistoryLimit(Duration.ZERO, revisions);
-        } catch (NumberFormatException | ArithmeticException e) {
-            throw new IllegalArgumentException(expected, e);
-        }
+        long revisions = WholeNumber.parseLong(text)
+                .filter(number -> number >= 0)
+                .orElseThrow(() -> new IllegalArgumentException(expected));
+        return new HistoryLimit(Duration.ZERO, revisions);
     }
 }

@@ -4,7 +4,10 @@ import io.jangada.api.internal.SafeText;
 import io.jangada.transport.address.HostAndPort;
 import io.jangada.transport.address.SocketPath;
 import java.net.InetSocketAddress;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A URL in the form {@code http://host:port} or {@code https://host:port}, as in etcd's flags. With port 0, the system
@@ -21,6 +24,10 @@ public record HttpUrl(boolean secure, String host, int port) {
     private static final String SECURE_SOCKET_SCHEME = "unixs://";
     private static final int NO_PORT = -1;
     private static final int MAX_HOST_CHARS = 255;
+
+    /** As in etcd, the case of the scheme, a user, a query and a fragment have no effect. */
+    private static final Pattern INPUT =
+            Pattern.compile("(?i)(https?://|unixs?:)(?:(?<=/)[^/?#@]*@)?((?<=:).*|[^?#]*).*");
 
     /** Creates a URL without TLS. */
     public HttpUrl(String host, int port) {
@@ -64,7 +71,8 @@ public record HttpUrl(boolean secure, String host, int port) {
      * @throws IllegalArgumentException if the text is not such a URL; the message contains an example
      */
     public static HttpUrl parseInput(String text) {
-        HttpUrl url = parse(text);
+        Matcher parts = INPUT.matcher(text);
+        HttpUrl url = parse(parts.matches() ? parts.group(1).toLowerCase(Locale.ROOT) + parts.group(2) : text);
         // Spaces and commas separate the parts of a member's description.
         if (url.host.length() > MAX_HOST_CHARS
                 || url.host.codePoints().anyMatch(c -> c == ',' || Character.isSpaceChar(c) || SafeText.isUnsafe(c))) {
@@ -94,12 +102,12 @@ public record HttpUrl(boolean secure, String host, int port) {
 
     /** Returns the address for the transport, without a lookup of its name. */
     public InetSocketAddress unresolved() {
-        return isSocket() ? new SocketPath(host).address() : new HostAndPort(host, port).unresolved();
+        return isSocket() ? new SocketPath(host).address() : InetSocketAddress.createUnresolved(bareHost(), port);
     }
 
-    /** Returns the host without the brackets of an IPv6 address. */
+    /** Returns the host without the brackets of an IPv6 address, and without the escape before its zone. */
     public String bareHost() {
-        return new HostAndPort(host, port).bareHost();
+        return new HostAndPort(host, port).bareHost().replaceFirst("%25(?=.)", "%");
     }
 
     /** Returns whether only programs on the same machine can use the address. */

@@ -35,6 +35,11 @@ public record LogRotation(long maxBytes, int maxBackups, int maxDays, boolean co
             in.beginObject();
             while (in.hasNext()) {
                 String key = in.nextName();
+                // Etcd replaces the file name by that in log-outputs.
+                if (in.peek() == JsonToken.NULL || key.equalsIgnoreCase("filename")) {
+                    in.skipValue();
+                    continue;
+                }
                 switch (key.toLowerCase(Locale.ROOT)) {
                     case "maxsize" -> mebibytes = count(in, key);
                     case "maxbackups" -> backups = count(in, key);

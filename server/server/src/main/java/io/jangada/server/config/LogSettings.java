@@ -45,19 +45,6 @@ public record LogSettings(
                         : null);
     }
 
-    /**
-     * Converts a time in etcd's format to a value of {@code slow-request}.
-     *
-     * @throws ConfigException if the time is invalid
-     */
-    public static String slowRequestMillis(String flag, Settings.Given time) {
-        try {
-            return Long.toString(GoDuration.parse(time.value().strip()).toMillis());
-        } catch (IllegalArgumentException e) {
-            throw invalid(flag, time, String.valueOf(e.getMessage()));
-        }
-    }
-
     private static Level level(Settings.Given given) {
         return switch (given.value().strip().toLowerCase(Locale.ROOT)) {
             case "debug" -> Level.DEBUG;
@@ -107,7 +94,7 @@ public record LogSettings(
         return switch (text) {
             case "default", "systemd/journal", "/dev/stderr" -> STDERR;
             case "/dev/stdout" -> STDOUT;
-            default -> text.replaceFirst("^file://", "");
+            default -> text.replaceFirst("^file://(localhost(?=/))?", "");
         };
     }
 

@@ -225,6 +225,23 @@ public enum Setting {
         return defaultText;
     }
 
+    /** The smallest and the largest valid number. */
+    public record Range(long least, long most) {}
+
+    /** Returns the valid numbers of a setting for which etcd has no limits. */
+    public Range range() {
+        return switch (this) {
+            case SNAPSHOT_COUNT -> new Range(10, 1_000_000_000);
+            case SNAPSHOT_CATCHUP_ENTRIES -> new Range(0, 1_000_000_000);
+            case MAX_SNAPSHOTS -> new Range(1, 1_000);
+            case MAX_TXN_OPS -> new Range(1, Integer.MAX_VALUE);
+            case MAX_REQUEST_BYTES -> new Range(1_024, ServerLimits.MAX_REQUEST_BYTES);
+            case AUTH_TOKEN_TTL -> new Range(1, 1_000_000_000);
+            case SLOW_REQUEST -> new Range(0, 3_600_000);
+            default -> throw new IllegalStateException(key + " has no range");
+        };
+    }
+
     /** Returns whether the flag without a value means {@code true}. */
     public boolean isSwitch() {
         return valueLabel.equals("true|false");

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param jwt the keys of JSON Web Tokens; null for simple tokens
  */
 public record TokenSettings(Duration ttl, @Nullable Jwt jwt) {
-    private static final Set<String> KEYS = Set.of("sign-method", "pub-key", "priv-key", "ttl");
+    /** The options of JSON Web Tokens. */
+    public static final Set<String> KEYS = Set.of("sign-method", "pub-key", "priv-key", "ttl");
+
     private static final String FORM =
             "it must be 'simple', or have the form jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m";
     private static final Duration DEFAULT_JWT_TTL = Duration.ofMinutes(5);
@@ -62,6 +64,7 @@ public record TokenSettings(Duration ttl, @Nullable Jwt jwt) {
                 throw new IllegalArgumentException("'" + key + "' is set twice");
             }
         }
+        options.values().removeIf(String::isEmpty);
         String method = options.get("sign-method");
         if (method == null) {
             throw new IllegalArgumentException("sign-method is missing; " + FORM);

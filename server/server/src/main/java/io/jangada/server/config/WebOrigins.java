@@ -1,10 +1,10 @@
 package io.jangada.server.config;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +18,8 @@ public record WebOrigins(Set<String> origins) {
     public static final WebOrigins NONE = new WebOrigins(Set.of());
 
     private static final String ALL = "*";
+    private static final Pattern ORIGIN =
+            Pattern.compile("(https?://(?:\\[[0-9a-f:.]+]|[a-z0-9._-]+))(?::(\\d{1,5})?)?/?");
 
     public WebOrigins {
         origins = Set.copyOf(origins);
@@ -38,22 +40,13 @@ public record WebOrigins(Set<String> origins) {
 
     /** Returns the origin as browsers send it: in lower case and without the default port of the scheme. */
     private static String origin(String text) {
-        try {
-            URI url = new URI(text.toLowerCase(Locale.ROOT));
-            boolean secure = "https".equals(url.getScheme());
-            boolean isOrigin = url.getRawPath() != null
-                    && (url.getRawPath().isEmpty() || url.getRawPath().equals("/"))
-                    && url.getRawQuery() == null
-                    && url.getRawFragment() == null
-                    && url.getRawUserInfo() == null;
-            if (url.getHost() != null && isOrigin && (secure || "http".equals(url.getScheme()))) {
-                boolean isDefault = url.getPort() < 0 || url.getPort() == (secure ? 443 : 80);
-                return url.getScheme() + "://" + url.getHost() + (isDefault ? "" : ":" + url.getPort());
-            }
-        } catch (URISyntaxException e) {
-            // The message below is clearer.
+        Matcher url = ORIGIN.matcher(text.toLowerCase(Locale.ROOT));
+        if (!url.matches()) {
+            throw new IllegalArgumentException("'" + text + "' is not an origin like https://example.org:8443");
         }
-        throw new IllegalArgumentException("'" + text + "' is not an origin like https://example.org:8443");
+        int defaultPort = url.group(1).startsWith("https") ? 443 : 80;
+        int port = url.group(2) == null ? defaultPort : Integer.parseInt(url.group(2));
+        return url.group(1) + (port == defaultPort ? "" : ":" + port);
     }
 
     /** Returns whether no web page has access. */

@@ -50,18 +50,15 @@ public final class YamlEntry {
             }
         }
         if (setting.valueLabel().equals("TIME")) {
-            return text().map(YamlEntry::withUnit);
+            return time();
         }
         return setting.isSwitch() ? switchValue() : text();
     }
 
-    /** Go writes a time as a number of nanoseconds. */
-    private static String withUnit(String time) {
-        try {
-            return ConfigReader.wholeNumber(time) + "ns";
-        } catch (NumberFormatException | ArithmeticException e) {
-            return time;
-        }
+    /** Returns a time with its unit. Go writes a time as a number of nanoseconds. */
+    public Optional<String> time() {
+        return text().map(text ->
+                WholeNumber.parse(text).map(nanos -> nanos + "ns").orElse(text));
     }
 
     /** Returns the value of a switch. As in etcd, the booleans of YAML 1.1 mean {@code true} and {@code false}. */

@@ -25,6 +25,8 @@ class EtcdCommandTest {
                 "-election-timeout soon",
                 "--election-timeout 500 --election-timeout soon",
                 "--pre-vote --election-timeout soon",
+                "--pre-vote --pre-vote=0 --name= --quota-backend-bytes -1 --election-timeout soon --",
+                "--initial-cluster-token -x --election-timeout soon",
                 "-pre-vote=false -election-timeout soon"
             })
     void flagsHaveTheSpellingsOfEtcd(String arguments) {

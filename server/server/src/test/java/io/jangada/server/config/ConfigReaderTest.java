@@ -278,10 +278,10 @@ class ConfigReaderTest {
             SNAPSHOT_COUNT     | 1                         | it must be from 10 to 1000000000
             AUTO_COMPACTION_MODE           | daily         | it must be 'periodic' or 'revision'
             AUTO_COMPACTION_RETENTION      | -1            | it must be a time such as 500ms, 5s, 10m or 1h30m
-            AUTO_COMPACTION_RETENTION      | 9999          | it must be more than 0s and at most 8760h
+            AUTO_COMPACTION_RETENTION      | -1h           | it must be more than 0s
             WATCH_PROGRESS_NOTIFY_INTERVAL | 5             | it must be a time such as 500ms, 5s, 10m or 1h30m
-            WATCH_PROGRESS_NOTIFY_INTERVAL | 0s            | it must be more than 0s and at most 8760h
-            WATCH_PROGRESS_NOTIFY_INTERVAL | 999999999h    | it must be more than 0s and at most 8760h
+            WATCH_PROGRESS_NOTIFY_INTERVAL | 0s            | it must be more than 0s
+            WATCH_PROGRESS_NOTIFY_INTERVAL | 999us         | it is less than 1ms
             """)
     void anInvalidValueIsRejectedWithSettingSourceAndReason(Setting setting, String value, String reason) {
         assertThatThrownBy(() -> read(null, Map.of(setting, value), Map.of()))
