@@ -1,5 +1,6 @@
 package io.jangada.cli;
 
+import io.jangada.cli.pod.FirstBackup;
 import io.jangada.cli.pod.PodFolder;
 import io.jangada.cli.pod.PodName;
 import io.jangada.cli.pod.ReplicaCount;
@@ -10,9 +11,12 @@ import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
+import io.jangada.server.data.BackupFile;
+import io.jangada.server.data.RevisionBump;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code jangada pod}. */
@@ -44,11 +48,25 @@ final class PodCommand extends ClientCommand {
             description = "Files of the service account (default: ${DEFAULT-VALUE}).")
     private Path account = Path.of("");
 
+    @Option(
+            names = "--restore",
+            paramLabel = "FILE",
+            description = "Backup with which pod 0 founds the cluster. It is read only if no pod has data.")
+    private @Nullable Path backup;
+
+    @Mixin
+    private BumpOptions bumpOptions = new BumpOptions();
+
     @Override
     public Integer call() throws InterruptedException {
         if (foundingPort < 1 || foundingPort > 65_535) {
             throw new ConfigException("Cannot use --founding-port " + foundingPort + ": it must be from 1 to 65535.");
         }
+        RevisionBump bump = bumpOptions.bump();
+        if (backup == null && !bump.isNone()) {
+            throw new ConfigException("Cannot use --bump-revision without a backup. Add --restore, or remove it.");
+        }
+        FirstBackup first = backup == null ? null : new FirstBackup(new BackupFile(backup), bump);
         Settings fixed = new Settings();
         // Only PodFolder may found a cluster.
         fixed.put(Setting.INITIAL_CLUSTER_STATE, "existing", "jangada pod");
@@ -59,7 +77,7 @@ final class PodCommand extends ClientCommand {
                         + config.advertisePeerUrl() + " as a pod. Set name to the name of the pod, such as store-0, and"
                         + " initial-advertise-peer-urls to its DNS name, such as http://store-0.store-peers:2380."));
         ReplicaCount replicas = new ReplicaCount(apiServer(), account, pod.set());
-        new PodFolder(pod, config, this::endpoints, replicas, foundingPort).prepare();
+        new PodFolder(pod, config, this::endpoints, replicas, foundingPort, first).prepare();
         SurplusRemoval removal = new SurplusRemoval(pod, this::endpoints, replicas);
         removal.begin();
         return ServerCommand.run(config, removal::beforeStop);

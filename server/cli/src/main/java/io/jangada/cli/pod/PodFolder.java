@@ -16,6 +16,7 @@ import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,17 +37,24 @@ import org.slf4j.LoggerFactory;
  *   <li>A folder with an identity keeps it, unless a majority of its cluster confirms that the member was removed.
  *   <li>An empty folder gets the identity of a new member, which replaces the previous member of this pod.
  *   <li>Pod 0 founds a cluster only if every pod reports that it has no data. An unreachable pod may have the data.
+ *   <li>Only that founder reads the backup. The other pods get its state from the cluster.
  * </ul>
+ *
+ * @param backup the initial state of a new cluster; null for an empty store
  */
 public record PodFolder(
         PodName pod,
         ServerConfig config,
         Supplier<List<ServerEndpoint>> endpoints,
         ReplicaCount replicas,
-        int foundingPort) {
+        int foundingPort,
+        @Nullable FirstBackup backup) {
     private static final Logger LOG = LoggerFactory.getLogger(PodFolder.class);
     private static final String IDENTITY = ServerConfig.IDENTITY_FILE;
     private static final Set<String> NO_DATA = Set.of("LOCK", IDENTITY + ".tmp", "lost+found");
+
+    /** The subfolder for a restore. While it exists without an identity, all data belongs to an unfinished restore. */
+    private static final String RESTORING = "pod-restore.tmp";
 
     /**
      * Returns when the server can start, which can take any time.
@@ -56,12 +65,20 @@ public record PodFolder(
         try {
             Path folder = Path.of(RealDisk.open(config.dataDir()).location());
             Optional<Identity> known = new IdentityFile(folder).read();
+            if (Files.exists(folder.resolve(RESTORING))) {
+                if (known.isPresent()) {
+                    delete(folder.resolve(RESTORING));
+                } else {
+                    LOG.info("deleting the files of an unfinished restore in {}", folder);
+                    erase(folder, RESTORING);
+                }
+            }
             if (known.isPresent()) {
                 if (!wasRemoved(known.get())) {
                     return;
                 }
                 LOG.info("the member in {} was removed from the cluster, so its data is deleted", folder);
-                erase(folder);
+                erase(folder, IDENTITY);
             }
             requireEmpty(folder);
             Identity[] identity = new Identity[1];
@@ -69,7 +86,12 @@ public record PodFolder(
             try (port) {
                 Attempts.repeat("become a member", ChronoUnit.FOREVER.getDuration(), () -> identity[0] = newMember());
             }
-            new IdentityFile(folder).write(identity[0]);
+            boolean founds = !identity[0].initial().isNone();
+            if (founds && backup != null) {
+                restore(backup, folder);
+            } else {
+                new IdentityFile(folder).write(identity[0]);
+            }
         } catch (IOException e) {
             throw new StartException("cannot prepare the data folder " + config.dataDir() + ": " + e.getMessage(), e);
         }
@@ -91,20 +113,39 @@ public record PodFolder(
         }
     }
 
-    /** Deletes the identity last, so that the next start continues after a crash. */
-    private static void erase(Path folder) throws IOException {
-        Path identity = folder.resolve(IDENTITY);
+    /** Writes the identity last, so that the next start repeats the restore after a crash. */
+    private void restore(FirstBackup source, Path folder) throws IOException {
+        Path staging = Path.of(RealDisk.open(folder.resolve(RESTORING)).location());
+        RealDisk.open(folder).sync();
+        Identity identity = source.restore(staging, config);
+        for (Path content : data(staging)) {
+            if (!content.endsWith(IDENTITY)) {
+                Files.move(content, folder.resolve(staging.relativize(content)), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        RealDisk.open(staging).sync();
+        RealDisk.open(folder).sync();
+        new IdentityFile(folder).write(identity);
+        delete(staging);
+    }
+
+    /** Deletes all data. The file with this name is the last one, so that the next start continues after a crash. */
+    private static void erase(Path folder, String last) throws IOException {
         for (Path content : data(folder)) {
-            if (!content.equals(identity)) {
-                try (Stream<Path> files = Files.walk(content)) {
-                    for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
+            if (!content.endsWith(last)) {
+                delete(content);
             }
         }
         RealDisk.open(folder).sync();
-        Files.delete(identity);
+        delete(folder.resolve(last));
+    }
+
+    private static void delete(Path tree) throws IOException {
+        try (Stream<Path> files = Files.walk(tree)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
     }
 
     private static void requireEmpty(Path folder) throws IOException {
