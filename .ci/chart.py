@@ -54,7 +54,7 @@ def api(method, path, body=None):
     return request(server, method, path, body, {"Authorization": "Bearer " + token})
 
 
-def until(goal, condition):
+def until(goal, condition, pause=0.5):
     end, problem = time.monotonic() + 180, None
     while time.monotonic() < end:
         try:
@@ -62,7 +62,7 @@ def until(goal, condition):
                 return print("ok:", goal, flush=True)
         except (OSError, http.client.HTTPException) as e:
             problem = e
-        time.sleep(0.5)
+        time.sleep(pause)
     raise AssertionError(f"{goal}: {problem}")
 
 
@@ -111,14 +111,45 @@ def create_secrets():
         api("POST", "/api/v1/namespaces/default/secrets", {"metadata": {"name": name}, "stringData": data})
 
 
-def install(replicas):
+def helm(*words):
+    return run("env", f"HOME={work}", f"KUBECONFIG={work}/none", "helm", *words, f"--kube-token={token}",
+               f"--kube-apiserver=https://127.0.0.1:{api_port}", f"--kube-ca-file={work}/apiserver.crt")
+
+
+def install(replicas, *options):
     values = {"replicas": replicas, "tls.secretName": "store-tls", "auth.secretName": "store-root",
               "backup.enabled": "true", "monitoring.enabled": "true", "resources.limits.memory": "512Mi",
               "resources.requests.memory": "512Mi", "settings.election-timeout": 2000,
               **{"ports." + name: port for name, port in ports.items()}}
-    run("env", f"HOME={work}", f"KUBECONFIG={work}/none", "helm", "upgrade", "--install", "store", CHART,
-        f"--kube-apiserver=https://127.0.0.1:{api_port}", f"--kube-ca-file={work}/apiserver.crt",
-        f"--kube-token={token}", *(f"--set={key}={value}" for key, value in values.items()))
+    helm("upgrade", "--install", "store", CHART, *(f"--set={key}={value}" for key, value in values.items()), *options)
+
+
+def check_names():
+    """A product has its own service, and this chart under three aliases."""
+    shop = work / "shop"
+    shutil.copytree(CHART, shop / "charts/jangada")
+    (shop / "templates").mkdir()
+    (shop / "templates/service.yaml").write_text(json.dumps({
+        "apiVersion": "v1", "kind": "Service", "metadata": {"name": "shop-web"}, "spec": {"ports": [{"port": 80}]}}))
+    (shop / "Chart.yaml").write_text(json.dumps({
+        "apiVersion": "v2", "name": "shop", "version": "1.0.0", "dependencies": [
+            {"name": "jangada", "version": "*", "alias": name, "condition": name + ".enabled"} for name in "abc"]}))
+
+    def upgrade(values):
+        helm("upgrade", "--install", "shop", shop, "--set=global.team=x,b.nameOverride=kv,c.fullnameOverride=own",
+             "--set=" + values)
+        sets = api("GET", "/apis/apps/v1/statefulsets?labelSelector=app.kubernetes.io/instance%3Dshop")["items"]
+        return {each["metadata"]["name"]: each["spec"]["selector"]["matchLabels"]["app.kubernetes.io/name"]
+                for each in sets}
+
+    assert upgrade("b.enabled=false,c.enabled=false") == {"shop": "jangada"}
+    assert upgrade("a.fullnameOverride=shop") == {"shop": "jangada", "shop-kv": "shop-kv", "own": "own"}
+    try:
+        outcome = upgrade("a.fullnameOverride=other")
+    except AssertionError as e:
+        outcome = str(e)
+    assert "Set fullnameOverride to shop." in outcome, outcome
+    print("ok: subcharts get their own names and selectors, and an upgrade does not rename a cluster")
 
 
 def check_rules():
@@ -232,6 +263,53 @@ def scenario(kubelet):
     until("the other pod joins a restored pod 0", lambda: len(kubelet.ready) == 2)
     client.log_in()
     assert len(client.members()) == 2 and client.acknowledged <= client.keys()
+    start_from_backup(kubelet, client, backup)
+
+
+def start_from_backup(kubelet, client, backup):
+    def erase(*ordinals):
+        kubelet.crash(*ordinals)
+        for ordinal in ordinals:
+            shutil.rmtree(kubelet.volume(ordinal))
+
+    def is_whole():
+        client.log_in()
+        return len(kubelet.ready) == 3 and sum(not each.get("isLearner") for each in client.members().values()) == 3
+
+    erase(0, 1)
+    shutil.rmtree(kubelet.volume(2))
+    (work / "restore.json").write_text(json.dumps({
+        "restore": {"file": "/seed/backup"},
+        "extraVolumes": [{"name": "seed", "persistentVolumeClaim": {"claimName": "store-backup"}}],
+        "extraVolumeMounts": [{"name": "seed", "mountPath": "/seed", "readOnly": True}],
+        "extraEnv": [{"name": "JANGADA_INITIAL_CLUSTER_TOKEN", "value": "from-extra-env"}]}))
+    install(3, f"--values={work}/restore.json")
+    log, data = work / "store-0.log", kubelet.volume(0) / "data"
+    known = len(log.read_text())
+    kubelet.down.clear()
+    until("a missing backup founds no cluster", lambda: "seed/backup" in log.read_text()[known:])
+    kubelet.crash(0)
+    assert not (data / "MEMBER").exists()
+
+    shutil.copy(backup, work / "store-0/seed/backup")
+    shutil.rmtree(data)
+    kubelet.down.clear()
+    until("the restore begins", lambda: (data / "pod-restore.tmp/LOCK").exists() or (data / "MEMBER").exists(), 0.001)
+    kubelet.crash(0)
+    if not (data / "MEMBER").exists():
+        # A later kill also leaves a log without an identity.
+        (data / "raft/partial").mkdir(parents=True)
+    kubelet.down.clear()
+    until("three pods start from a backup, although the restore was killed", is_whole)
+    assert client.acknowledged <= client.keys() and "token=from-extra-env" in (data / "MEMBER").read_text()
+    assert int(client.call("kv/put", key="bmV3")["header"]["revision"]) > 10 ** 9
+
+    known = len(log.read_text())
+    for goal, stop in (("a restarted", kubelet.crash), ("an erased", erase)):
+        stop(0)
+        kubelet.down.clear()
+        until(f"{goal} pod 0 does not restore again", is_whole)
+        assert "bmV3" in client.keys() and "restored revision" not in log.read_text()[known:]
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
@@ -242,6 +320,7 @@ try:
         create_secrets()
         install(3)
         check_rules()
+        check_names()
         print("ok: helm lint passes, and the API server accepts all objects")
         pods = Kubelet(api, api_port, work / "apiserver.crt", "store", installation, work)
         stack.callback(pods.close)

@@ -64,7 +64,8 @@ class Kubelet:
         env.update(
             PATH=f"{self.installation}/bin:{os.environ['PATH']}",
             JAVA_HOME=os.environ.get("JAVA_HOME", ""),
-            JAVA_TOOL_OPTIONS=f"-Djdk.net.hosts.file={self.hosts} -XX:TieredStopAtLevel=1",
+            JAVA_TOOL_OPTIONS=f"-Djdk.net.hosts.file={self.hosts} -XX:TieredStopAtLevel=1"
+                              " -Djangada.password.rounds=5000",
             JANGADA_MEMORY=container["resources"]["limits"]["memory"],
             KUBERNETES_SERVICE_HOST="127.0.0.1",
             KUBERNETES_SERVICE_PORT=str(self.api_port))
@@ -130,9 +131,9 @@ class Kubelet:
             for ordinal in ordinals:
                 self.down.add(ordinal)
                 self.ready.discard(ordinal)
-                process = self.running.pop(ordinal)
-                process.kill()
-                process.wait()
+                if process := self.running.pop(ordinal, None):
+                    process.kill()
+                    process.wait()
 
     def close(self):
         self.closed.set()

@@ -1,3 +1,8 @@
+# The objects are named after the release, or RELEASE-nameOverride, or fullnameOverride.
+# Choose the name at the first installation: the volumes are named after it.
+nameOverride: ""
+fullnameOverride: ""
+
 # The number of members. Use an odd number. 0 pauses the cluster and keeps its members.
 replicas: 3
 
@@ -44,8 +49,20 @@ auth:
 settings:
   auto-compaction-retention: 1h
 
-# Further variables, such as JANGADA_JAVA_OPTS.
+# Further variables of the servers, such as JANGADA_JAVA_OPTS. The lists env and extraEnv have the same effect.
 env: []
+extraEnv: []
+extraEnvFrom: []
+
+# Further volumes of the servers, in the form of a pod's specification.
+extraVolumes: []
+extraVolumeMounts: []
+
+restore:
+  # The path of a backup in one of extraVolumeMounts. If no pod has data, the cluster starts with its state.
+  file: ""
+  # Raises the revision, so that the watches of the previous cluster end. 0 keeps the revision and the history.
+  bumpRevision: 1000000000
 
 backup:
   enabled: false

@@ -1,17 +1,31 @@
-{{/* The name of the StatefulSet and of the service for clients. Kubernetes appends up to 18 characters to it. */}}
+{{/*
+The name of the StatefulSet and of the service for clients. Kubernetes appends up to 18 characters to it.
+The default must stay the name of the release, because the volumes of existing releases are named after it.
+*/}}
 {{- define "jangada.name" -}}
-{{- if gt (len .Release.Name) 45 }}{{ fail "The name of the release is too long. Use at most 45 characters." }}{{ end }}
-{{- .Release.Name }}
+{{- $name := .Release.Name }}
+{{- with .Values.nameOverride }}{{ if not (contains . $name) }}{{ $name = printf "%s-%s" $name . }}{{ end }}{{ end }}
+{{- $name = .Values.fullnameOverride | default $name }}
+{{- if not (regexMatch "^[a-z0-9]([-.a-z0-9]{0,43}[a-z0-9])?$" $name) }}
+{{- fail (printf "Cannot name the objects %q. Set fullnameOverride to at most 45 lower-case letters, digits and hyphens." $name) }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{/* Two clusters in one release need different selectors. The selector of an existing StatefulSet cannot change. */}}
+{{- define "jangada.application" -}}
+{{- $name := include "jangada.name" . }}
+{{- if eq $name .Release.Name }}jangada{{ else }}{{ $name }}{{ end }}
 {{- end }}
 
 {{- define "jangada.selector" -}}
-app.kubernetes.io/name: jangada
+app.kubernetes.io/name: {{ include "jangada.application" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: server
 {{- end }}
 
 {{- define "jangada.labels" -}}
-app.kubernetes.io/name: jangada
+app.kubernetes.io/name: {{ include "jangada.application" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}

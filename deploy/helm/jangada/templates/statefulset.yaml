@@ -1,11 +1,24 @@
 {{- $name := include "jangada.name" . }}
 {{- $host := printf "$(JANGADA_NAME).%s-peers.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
 {{- $peerSecret := include "jangada.peerSecret" . }}
+{{- /* Charts up to 0.4.0 ignore the overrides, so an upgrade can bring a new name without a change of the values. */}}
+{{- if ne $name .Release.Name }}
+{{- $old := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $labels := dig "metadata" "labels" dict $old }}
+{{- if and (eq (get $labels "app.kubernetes.io/name") "jangada")
+  (eq (get $labels "app.kubernetes.io/instance") .Release.Name)
+  (eq (dig "metadata" "annotations" "jangada/chart" .Chart.Name $old) .Chart.Name) }}
+{{- fail (printf "Cannot rename the StatefulSet %s to %s: its pods would start with empty volumes. Set fullnameOverride to %[1]s." .Release.Name $name) }}
+{{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "jangada.labels" . | nindent 4 }}
+  annotations:
+    # Distinguishes the aliases of this chart in one release.
+    jangada/chart: {{ .Chart.Name | quote }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
@@ -44,6 +57,15 @@ spec:
           args:
             - --config=/etc/jangada/settings/jangada.yaml
             - --founding-port={{ .Values.ports.founding }}
+            {{- with .Values.restore }}
+            {{- if .file }}
+            - {{ printf "--restore=%s" .file | quote }}
+            {{- with int64 .bumpRevision }}
+            - --bump-revision={{ . }}
+            - --mark-compacted
+            {{- end }}
+            {{- end }}
+            {{- end }}
           env:
             - name: JANGADA_NAME
               valueFrom:
@@ -54,6 +76,10 @@ spec:
               value: {{ if $peerSecret }}https{{ else }}http{{ end }}://{{ $host }}:{{ .Values.ports.peer }}
             {{- include "jangada.clientEnv" . | nindent 12 }}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- with .Values.extraEnvFrom }}
+          envFrom: {{ toJson . }}
+          {{- end }}
           ports:
             {{- range $port, $number := .Values.ports }}
             - {name: {{ $port }}, containerPort: {{ $number }} }
@@ -85,6 +111,7 @@ spec:
             {{- if $peerSecret }}
             - {name: peer-tls, mountPath: /etc/jangada/peer-tls, readOnly: true}
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - {name: settings, configMap: {name: {{ $name }} } }
         - {name: tmp, emptyDir: {}}
@@ -94,6 +121,7 @@ spec:
         {{- with $peerSecret }}
         - {name: peer-tls, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
         {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - metadata:
         name: data
