@@ -7,6 +7,7 @@ import io.jangada.kv.auth.User;
 import io.jangada.kv.model.KvException;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.auth.Caller;
+import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.measure.SlowRequest;
 import io.jangada.server.net.Exchange;
 import io.jangada.server.net.Response;
@@ -47,6 +48,7 @@ final class ConsoleCalls {
     private final Timeline timeline;
     private final LoadHistory load;
     private final OtherMembers others;
+    private final IndexQuota quota;
     private final @Nullable DevControl dev;
 
     private interface Report {
@@ -65,6 +67,7 @@ final class ConsoleCalls {
         this.timeline = timeline;
         this.load = load;
         this.others = others;
+        this.quota = new IndexQuota(backend);
         this.dev = dev;
     }
 
@@ -148,6 +151,10 @@ final class ConsoleCalls {
         JsonObject cluster = new JsonObject();
         cluster.add("others", states);
         cluster.add("events", timeline.json());
+        JsonObject index = new JsonObject();
+        index.addProperty("bytes", backend.store().indexBytes());
+        index.addProperty("limitBytes", quota.limitBytes());
+        cluster.add("index", index);
         return cluster;
     }
 

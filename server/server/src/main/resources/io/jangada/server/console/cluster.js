@@ -2,7 +2,7 @@
 import {compact, controlNode, downloadBackup, transferLeadership} from './actions.js';
 import {session} from './api.js';
 import {button, clock, count, h, hint, panel, size, update} from './dom.js';
-import {cluster, clusterEvents} from './members.js';
+import {cluster, clusterEvents, indexPercent} from './members.js';
 
 const CELLS = 40;
 const ROLES = {
@@ -35,7 +35,9 @@ function summary() {
     figure('Term', count(self.state.header.raft_term)),
     figure('Members up', `${members.filter(m => m.state && !isDown(m)).length} of ${members.length}`),
     figure('Revision', count(self.status.header.revision)),
-    figure('Store', size(self.status.dbSize)));
+    figure('Store', size(self.status.dbSize)),
+    cluster.index && figure(`Index, of ${size(cluster.index.limitBytes)}`,
+      h('span', {id: 'index', title: size(cluster.index.bytes)}, `${indexPercent()} %`)));
 }
 
 function members() {

@@ -3,7 +3,7 @@ import {needsLogin, stream} from './api.js';
 import {brief, decode, parse, rangeOf, show} from './bytes.js';
 import {loginPrompt} from './dialog.js';
 import {address, button, clock, count, counted, h, hint, panel, problem, repeat, size, table, update} from './dom.js';
-import {listPage, readableRows} from './listing.js';
+import {listPage, readableRows, searchPage} from './listing.js';
 import {editKey, valuePanel} from './value.js';
 
 const MAX_CHANGES = 50;
@@ -18,25 +18,30 @@ export function showKeys(view, signal) {
   let listing = new AbortController();
   let changes = [];
   let watchProblem = null;
+  // A search reads many keys, so changes and the selection of a key do not repeat it.
+  let found = null;
   const outdated = {list: false, value: false};
   const input = h('input', {name: 'prefix', 'aria-label': 'Prefix', placeholder: 'Prefix', spellcheck: 'false'});
+  const part = h('input', {
+    name: 'part', 'aria-label': 'Part of the name', placeholder: 'Name contains', spellcheck: 'false',
+  });
   const follow = h('input', {type: 'checkbox', name: 'follow', checked: true, onchange: watch});
   const list = h('div', {id: 'list'});
   const changeList = h('div', {id: 'changes'});
-  const value = valuePanel(loadList);
+  const value = valuePanel(reloadList);
   const link = (text, target, attributes) => h('a.key', {href: addressOf(target), ...attributes}, text);
   const onsubmit = event => {
     event.preventDefault();
-    location.hash = addressOf({prefix: parse(input.value)});
-    loadList();
+    location.hash = addressOf({prefix: parse(input.value), part: parse(part.value)});
+    reloadList();
   };
   const created = key => {
     location.hash = addressOf({...place, key});
-    loadList();
+    reloadList();
   };
   view.append(h('div.columns', null,
     panel('Keys', button('New key…', () => editKey({key: place.prefix}, created)),
-      h('form.search', {onsubmit, role: 'search'}, input, h('button', {type: 'submit'}, 'Show')), list),
+      h('form.search', {onsubmit, role: 'search'}, input, part, h('button', {type: 'submit'}, 'Show')), list),
     h('div.view', null, value.element,
       panel('Changes', h('label', null, follow, ' Follow live'), changeList))));
 
@@ -53,19 +58,41 @@ export function showKeys(view, signal) {
       names.map((name, i) => link(brief(name, 40), {prefix: names.slice(0, i + 1).join('')})));
   }
 
+  async function pageContent({prefix, from}, replaced) {
+    const {rows, total, next} = await listPage(prefix, from, replaced);
+    return [
+      rows.length === 0 ? hint(from ? 'There are no further keys.' : 'There are no keys with this prefix.')
+        : table(['Name', '#Keys or last change'], rows.map(each => row(each, prefix.lastIndexOf('/') + 1))),
+      h('div.pages', null, h('span.hint', null, counted(total, 'key'), prefix && ' with this prefix'),
+        from ? link('First page', {prefix}, {class: ''}) : '',
+        next !== null && link('Next page', {prefix, from: next}, {class: ''}))];
+  }
+
+  async function searchContent({prefix, from, part}, replaced) {
+    const query = addressOf({prefix, from, part});
+    const page = found?.query === query ? found : await searchPage(prefix, from, part, replaced);
+    replaced.throwIfAborted();
+    const {rows, searched, next, limited} = found = {...page, query};
+    return [
+      rows.length === 0 ? '' : table(['Name', '#Last change'], rows.map(each => row(each, 0))),
+      hint(`Found ${count(rows.length)} in ${counted(searched, from ? 'further key' : 'key')}`,
+        limited && ' that your roles may read', '. ',
+        next === null ? 'The search has reached the end.' : `The search stopped at its limit, before ${brief(next)}.`),
+      h('div.pages', null, from ? link('First page', {prefix, part}, {class: ''}) : '',
+        next !== null && link('Continue', {prefix, part, from: next}, {class: ''}))];
+  }
+
+  function reloadList() {
+    found = null;
+    loadList();
+  }
+
   async function loadList() {
     listing.abort();
     const {signal: replaced} = listing = new AbortController();
-    const {prefix, from} = place;
     let content;
     try {
-      const {rows, total, next} = await listPage(prefix, from, replaced);
-      content = [
-        rows.length === 0 ? hint(from ? 'There are no further keys.' : 'There are no keys with this prefix.')
-          : table(['Name', '#Keys or last change'], rows.map(each => row(each, prefix.lastIndexOf('/') + 1))),
-        h('div.pages', null, h('span.hint', null, counted(total, 'key'), prefix && ' with this prefix'),
-          from ? link('First page', {prefix}, {class: ''}) : '',
-          next !== null && link('Next page', {prefix, from: next}, {class: ''}))];
+      content = await (place.part ? searchContent : pageContent)(place, replaced);
     } catch (error) {
       const readable = error.denied ? await readableRows() : [];
       content = [problem(error), error.denied
@@ -73,7 +100,7 @@ export function showKeys(view, signal) {
           : table(['Your roles may read'], readable.map(each => row(each, 0).slice(0, 1))))];
     }
     if (replaced.aborted) return;
-    update(list, path(prefix), content);
+    update(list, path(place.prefix), content);
     list.ariaBusy = null;
   }
 
@@ -140,24 +167,26 @@ export function showKeys(view, signal) {
     const {list, value: selected} = outdated;
     outdated.list = outdated.value = false;
     if (list) showChanges();
-    await Promise.all([list && loadList(), selected && value.reload()]);
+    await Promise.all([list && !place.part && loadList(), selected && value.reload()]);
   });
 
   return parameters => {
     const before = place;
-    const [prefix, from, key] = ['prefix', 'from', 'key'].map(name => parse(parameters.get(name) ?? ''));
-    place = {prefix, from: from.startsWith(prefix) ? from : '', key};
+    const [prefix, from, key, text] = ['prefix', 'from', 'key', 'part'].map(name => parse(parameters.get(name) ?? ''));
+    place = {prefix, from: from.startsWith(prefix) ? from : '', key, part: text};
+    if (text !== before?.part) part.value = show(text);
+    if (!text) found = null;
     if (prefix !== before?.prefix) {
       input.value = show(prefix);
       changes = [];
       watch();
     }
     if (key !== before?.key) value.select(key, before !== null);
-    if (prefix !== before?.prefix || place.from !== before.from) list.ariaBusy = 'true';
+    if (prefix !== before?.prefix || place.from !== before.from || text !== before.part) list.ariaBusy = 'true';
     loadList();
   };
 }
 
-/** Returns the address of a prefix, the first key of its page, and the selected key. */
-export const addressOf = ({prefix = '', from = '', key = ''}) =>
-  address('keys', {prefix: show(prefix), from: show(from), key: show(key)});
+/** Returns the address of a prefix, the searched part of a name, the first key of the page, and the selected key. */
+export const addressOf = ({prefix = '', part = '', from = '', key = ''}) =>
+  address('keys', {prefix: show(prefix), part: show(part), from: show(from), key: show(key)});

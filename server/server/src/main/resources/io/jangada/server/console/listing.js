@@ -1,8 +1,9 @@
-// Lists the keys with a prefix like files and folders. The work depends on the size of a page, not of the store.
+// Lists the keys with a prefix like files and folders, and searches them. The work for each page has a bound.
 import {call, range, session} from './api.js';
 import {decode, prefixEnd, rangeOf} from './bytes.js';
 
 const ROWS = 50;
+const SEARCH = {keys: 50_000, bytes: 16 << 20, batch: 1000};
 
 /**
  * Returns one page: its `rows`, the `total` of keys with the prefix, and the key `next` at which the next page begins.
@@ -43,9 +44,68 @@ export async function listPage(prefix, from, signal) {
   return {rows, total, next};
 }
 
-/** Returns the keys and prefixes that the roles of the user may read, as rows. */
-export async function readableRows() {
+/**
+ * Returns one page of the keys with a prefix that contain `part`: its `rows`, the number of keys that were `searched`,
+ * and the key `next` at which the search continues. If it is `limited`, the user may read only a part of the prefix.
+ */
+export async function searchPage(prefix, from, part, signal) {
+  const whole = {start: from > prefix ? from : prefix, end: prefixEnd(prefix)};
+  try {
+    return await search([whole], part, signal);
+  } catch (error) {
+    const readable = error.denied ? await readableRanges() : [];
+    if (readable.length === 0) throw error;
+    const ranges = readable
+      .map(({start, end}) => ({
+        start: start > whole.start ? start : whole.start, end: isBefore(end, whole.end) ? end : whole.end,
+      }))
+      .sort((a, b) => a.start < b.start ? -1 : 1);
+    return {...await search(ranges, part, signal), limited: true};
+  }
+}
+
+/** Compares a key or the end of a range with the end of a range, where `\0` stands for the end of the store. */
+const isBefore = (key, end) => end === '\0' || (key !== '\0' && key < end);
+
+/** Searches ranges that are sorted by their start, and may overlap. */
+async function search(ranges, part, signal) {
+  const rows = [];
+  let [next, searched, bytes, limit] = ['\0', 0, 0, SEARCH.batch];
+  for (const {start, end} of ranges) {
+    if (start > next) next = start;
+    for (let more = true; more && (end === '\0' || next < end);) {
+      signal.throwIfAborted();
+      let answer;
+      try {
+        answer = await range({key: btoa(next), range_end: btoa(end), keys_only: true, limit});
+      } catch (error) {
+        if (!error.tooLarge || limit === 1) throw error;
+        limit /= 10;
+        continue;
+      }
+      more = Boolean(answer.more);
+      for (const kv of answer.kvs ?? []) {
+        const key = decode(kv.key);
+        if (rows.length === ROWS || searched === SEARCH.keys || bytes > SEARCH.bytes) {
+          return {rows, searched, next: key};
+        }
+        if (key.includes(part)) rows.push({key, kv});
+        searched++;
+        bytes += key.length;
+        next = key + '\0';
+      }
+    }
+  }
+  return {rows, searched, next: null};
+}
+
+/** Returns the ranges that the roles of the user may read. A range with `isKey` is a permission for one key. */
+async function readableRanges() {
   const roles = await Promise.all((session.roles ?? []).map(role => call('role', {role}).catch(() => ({}))));
   return roles.flatMap(role => role.perm ?? []).filter(permission => permission.permType !== 'WRITE')
-    .map(({key, range_end}) => range_end ? {folder: decode(key)} : {key: decode(key)});
+    .map(({key, range_end}) => ({start: decode(key), end: decode(range_end) || decode(key) + '\0', isKey: !range_end}));
 }
+
+/** Returns the keys and prefixes that the roles of the user may read, as rows. */
+export const readableRows = async () =>
+  (await readableRanges()).map(({start, isKey}) => isKey ? {key: start} : {folder: start});

@@ -6,10 +6,13 @@ import {button, h, update} from './dom.js';
 import {showKeys} from './keys.js';
 import {showLeases} from './leases.js';
 import {showLoad} from './load.js';
-import {cluster, clusterEvents, followCluster} from './members.js';
+import {cluster, clusterEvents, followCluster, indexPercent} from './members.js';
 
 /** A view gets its element and a signal for its end. It may return a function that gets each new address. */
 const VIEWS = new Map([['cluster', showCluster], ['load', showLoad], ['keys', showKeys], ['leases', showLeases]]);
+
+/** The threshold of the alert JangadaIndexNearlyFull. */
+const NEARLY_FULL_PERCENT = 80;
 
 let shown = null;
 
@@ -40,10 +43,19 @@ function showState() {
 
 function warning() {
   if (cluster.error) return `${cluster.error.message} The page shows the last known state, and keeps trying.`;
-  if (!cluster.self || cluster.leader) return null;
+  if (!cluster.self) return null;
+  if (cluster.leader) return indexWarning();
   const voters = cluster.members.filter(member => member.voter).length;
   return `There is no leader. An election needs ${Math.floor(voters / 2) + 1} of the ${voters} voters. `
-    + 'Until then, writes and logins fail, and the keys shown may be outdated.';
+    + 'Until then, writes fail, and the keys shown may be outdated.'
+    + (needsLogin() ? ' You can log in with a password that this member already has.' : '');
+}
+
+function indexWarning() {
+  const percent = indexPercent();
+  if (percent < NEARLY_FULL_PERCENT) return null;
+  return `The index uses ${percent} % of its memory. ${percent < 100 ? 'At 100 %, puts fail.' : 'Puts fail.'} `
+    + 'Delete keys and run "jangada compact", or raise JANGADA_MEMORY on every member.';
 }
 
 // A new user must not see the data of the previous one.

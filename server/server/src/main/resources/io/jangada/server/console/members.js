@@ -9,11 +9,15 @@ const SAME_EVENT_MILLIS = 3000;
 /**
  * `members` have id, name, url, voter, state, status, error and process. `state` and `status` are the last known
  * ones; if there is an `error`, they are outdated. `self` is the member that answers, `error` why none does.
+ * `index` has the `bytes` of the index of that member, and the `limitBytes` of the cluster.
  */
-export const cluster = {members: [], events: [], self: null, leader: null, error: null};
+export const cluster = {members: [], events: [], self: null, leader: null, error: null, index: null};
 
 /** Sends the event `change` after each reading. */
 export const clusterEvents = new EventTarget();
+
+/** Returns the used part of the memory for the index, in whole percent; null if it is unknown. */
+export const indexPercent = () => cluster.index && Math.floor(100 * cluster.index.bytes / cluster.index.limitBytes);
 
 let nodeInUse = 0;
 
@@ -58,6 +62,8 @@ async function read(processes) {
   cluster.self = cluster.members.find(member => member.id === state.header.member_id)
     ?? {id: state.header.member_id, name: hexId(state.header.member_id), state, status};
   cluster.leader = cluster.members.find(member => member.id === state.leader) ?? null;
+  // Behind a load balancer, the answer can come from a member with an older version.
+  cluster.index = report.index ?? cluster.index;
   cluster.error = null;
   addEvents(report.events, cluster.self.id);
 }

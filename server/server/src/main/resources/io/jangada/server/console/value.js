@@ -3,23 +3,30 @@ import {call, range} from './api.js';
 import {brief, decode, fromHex, fromText, hexDump, hexId, indentJson, parse, show, toHex, toText} from './bytes.js';
 import {confirm, field} from './dialog.js';
 import {address, button, count, h, hint, problem, size, update} from './dom.js';
+import {describe, fieldsAsText, isProtobuf} from './kubernetes.js';
 
 const VERSIONS = 8;
-const MAX_SHOWN = {Text: 256 << 10, JSON: 256 << 10, Hex: 64 << 10};
+const MAX_SHOWN = {Fields: 256 << 10, Text: 256 << 10, JSON: 256 << 10, Hex: 64 << 10};
+
+/** A text field converts all line endings to LF. They can be converted back only if all were the same. */
+const hasOnlyCrlf = bytes => bytes.includes('\r\n') && !/\r(?!\n)|(?<!\r)\n/.test(bytes);
 
 /** Returns the value as text, or null if it has bytes that a text field would hide or change. */
 function editableText(bytes) {
-  return /[\x00-\x08\x0b-\x1f]/.test(bytes) ? null : toText(bytes);
+  const lines = hasOnlyCrlf(bytes) ? bytes.replaceAll('\r\n', '\n') : bytes;
+  return /[\x00-\x08\x0b-\x1f]/.test(lines) ? null : toText(lines);
 }
 
 function formatted(bytes, format) {
   if (format === 'Hex') return hexDump(bytes.slice(0, MAX_SHOWN.Hex));
+  if (format === 'Fields') return fieldsAsText(bytes, MAX_SHOWN.Fields);
   const text = toText(bytes);
   if (format === 'Text') return text ?? show(bytes.slice(0, MAX_SHOWN.Text));
   return text === null ? null : indentJson(text);
 }
 
 function bestFormat(bytes) {
+  if (isProtobuf(bytes)) return 'Fields';
   if (toText(bytes) === null || /[\x00-\x08]/.test(bytes)) return 'Hex';
   return /^\s*[{[]/.test(bytes) && formatted(bytes, 'JSON') !== null ? 'JSON' : 'Text';
 }
@@ -94,7 +101,8 @@ export function valuePanel(changed) {
 
   function details(kv) {
     const bytes = decode(kv.value);
-    const format = state.format ?? bestFormat(bytes);
+    const formats = Object.keys(MAX_SHOWN).filter(name => name !== 'Fields' || isProtobuf(bytes));
+    const format = formats.includes(state.format) ? state.format : bestFormat(bytes);
     const text = formatted(bytes, format);
     const choose = name => {
       state.format = name;
@@ -102,11 +110,12 @@ export function valuePanel(changed) {
     };
     const isCut = format === 'Hex' ? bytes.length > MAX_SHOWN.Hex : text?.length > MAX_SHOWN[format];
     return [
+      h('p.key.object', null, describe(bytes)),
       hint(`${size(bytes.length)} · version ${count(kv.version)} · created at revision ${count(kv.create_revision)}`,
         ` · changed at revision ${count(kv.mod_revision)}`,
         kv.lease && [' · lease ', h('a', {href: address('leases', {id: hexId(kv.lease)})}, hexId(kv.lease))]),
-      h('div.choices', {role: 'group', 'aria-label': 'Format'}, Object.keys(MAX_SHOWN)
-        .map(name => button(name, () => choose(name), {'aria-pressed': String(name === format)}))),
+      h('div.choices', {role: 'group', 'aria-label': 'Format'},
+        formats.map(name => button(name, () => choose(name), {'aria-pressed': String(name === format)}))),
       text === null ? hint('This value is not JSON.')
         : format === 'Hex' ? h('pre.hex', {tabindex: 0}, text)
           : h('pre', {tabindex: 0}, text.slice(0, MAX_SHOWN[format])),
@@ -144,17 +153,19 @@ async function change(key, kv, operation) {
 export function editKey({key, kv}, done) {
   const bytes = decode(kv?.value);
   const text = editableText(bytes);
+  const crlf = text !== null && hasOnlyCrlf(bytes);
   const name = h('input', {name: 'key', value: show(key), required: true, spellcheck: 'false'});
   const value = h('textarea', {name: 'value', rows: 10, spellcheck: 'false'}, text ?? toHex(bytes));
   confirm({
     title: kv ? `Change ${brief(key, 80)}?` : 'Create a key?',
     content: [
       !kv && field('Key', name), field(text === null ? 'Value, as hexadecimal bytes' : 'Value', value),
-      kv?.lease && hint('The key keeps its lease.')],
+      crlf && hint('All lines are saved with the ending CRLF.'), kv?.lease && hint('The key keeps its lease.')],
     verb: 'Save',
     action: async () => {
       const target = kv ? key : parse(name.value);
-      const content = btoa(text === null ? fromHex(value.value) : fromText(value.value));
+      const typed = crlf ? value.value.replaceAll('\n', '\r\n') : value.value;
+      const content = btoa(text === null ? fromHex(typed) : fromText(typed));
       await change(target, kv, {request_put: {key: btoa(target), value: content, ignore_lease: Boolean(kv)}});
       done(target);
       return `${brief(target, 80)} is saved.`;

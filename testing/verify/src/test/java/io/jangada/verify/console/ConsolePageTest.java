@@ -77,6 +77,8 @@ class ConsolePageTest {
             browses(tab);
             keysStayText(tab);
             edits(tab);
+            new KeySteps(tab, server).run(KEYS);
+            showsTheIndex(tab);
             showsLocks(tab);
             showsLoad(tab);
             actsOnTheCluster(tab);
@@ -86,6 +88,7 @@ class ConsolePageTest {
             tab.open("http://127.0.0.1:" + port + "/console/?again#keys");
             limitsAUser(tab);
             allowsRoot(tab);
+            logsInWithoutALeader(tab);
             assertThat(tab.errors()).isEmpty();
             staysOutOfFrames(tab);
         }
@@ -218,6 +221,23 @@ class ConsolePageTest {
         tab.awaitText("#value h2", "/app/\\x00a");
     }
 
+    /** The page gets a smaller limit, because filling the index would take long. */
+    private static void showsTheIndex(BrowserTab tab) throws IOException {
+        tab.press("header", "Cluster");
+        tab.awaitText("#index", " %");
+        tab.await("Promise.all([import('./members.js'), fetch('/metrics').then(answer => answer.text())])"
+                + ".then(([{cluster: {index}}, text]) => [index.bytes, index.limitBytes].join() === ['', '_limit']"
+                + ".map(name => Number(text.match(`\\njangada_index_memory${name}_bytes (.*)`)[1])).join())");
+        assertThat(tab.text("#banner")).isEmpty();
+        tab.evaluate("(window.real = fetch, window.fetch = (url, options) => real(url, options).then(async answer =>"
+                + " url.endsWith('/cluster')"
+                + " ? Response.json({...await answer.json(), index: {bytes: 85e6, limitBytes: 1e8}}) : answer))");
+        tab.awaitText("#index", "85 %");
+        assertThat(tab.text("#banner")).contains("85 %", "jangada compact", "JANGADA_MEMORY");
+        tab.picture("index");
+        tab.evaluate("window.fetch = real");
+    }
+
     private void showsLocks(BrowserTab tab) throws IOException {
         // The second lease has the lower key, but the first one has waited longer.
         for (long id : new long[] {0x7fff_0000_0000_00b1L, 0x7fff_0000_0000_00a1L}) {
@@ -323,6 +343,7 @@ class ConsolePageTest {
 
         command(tab, leader, "Pause");
         tab.awaitText("#banner", "There is no leader");
+        assertThat(tab.text("#banner")).doesNotContain("log in", "login");
         tab.picture("no-leader");
         tab.evaluate("location.hash = 'keys?key=/secret/password'");
         tab.awaitText("#value pre", "swordfish");
@@ -419,6 +440,10 @@ class ConsolePageTest {
         tab.press("header", "Log out");
         logIn(tab, "reader");
         tab.press("header", "Keys");
+        KeySteps.search(tab, "", "o");
+        tab.awaitText("#list", "keys that your roles may read. The search has reached the end.");
+        assertThat(tab.text("#list")).contains("/app/config").doesNotContain("/jobs", "/secret");
+        tab.press("#list", "all keys");
         tab.press("#list", "/app/");
         tab.press("#list", "config");
         tab.press("#value", "Edit…");
@@ -440,5 +465,14 @@ class ConsolePageTest {
             }
         }
         tab.awaitText(member("n1"), "Pause");
+    }
+
+    private static void logsInWithoutALeader(BrowserTab tab) {
+        command(tab, "n2", "Stop");
+        command(tab, "n3", "Stop");
+        tab.awaitText("#banner", "There is no leader");
+        tab.press("header", "Log out");
+        tab.awaitText("#banner", "You can log in");
+        logIn(tab, "reader");
     }
 }
