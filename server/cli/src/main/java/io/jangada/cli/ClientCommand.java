@@ -75,14 +75,19 @@ abstract class ClientCommand implements Callable<Integer> {
 
     /** Returns the endpoints to try, at least one. */
     final List<ServerEndpoint> endpoints() {
+        return endpoints(endpoints.isEmpty() ? defaultEndpoints() : endpoints);
+    }
+
+    /** Returns the endpoints at these addresses, with the user, certificates and time limit of this command. */
+    final List<ServerEndpoint> endpoints(List<String> texts) {
         requireAtLeastOne("--timeout", timeoutMillis);
         UserLogin login = login();
         List<ServerEndpoint> parsed = new ArrayList<>();
-        List<String> texts = endpoints.isEmpty() ? defaultEndpoints() : endpoints;
         ServerTrust trust = tls.trust(texts);
         for (String endpoint : texts) {
             try {
-                ServerEndpoint server = ServerEndpoint.parse(endpoint.strip(), trust, Duration.ofMillis(timeoutMillis));
+                ServerEndpoint server = ServerEndpoint.parse(endpoint.strip(), trust, Duration.ofMillis(timeoutMillis))
+                        .connectingFirst();
                 parsed.add(login == null ? server : server.as(login));
             } catch (IllegalArgumentException e) {
                 throw new ConfigException("Cannot use --endpoints: " + e.getMessage() + ".");

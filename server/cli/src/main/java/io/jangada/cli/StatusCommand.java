@@ -13,6 +13,7 @@ import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.config.HttpUrl;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class StatusCommand extends ClientCommand {
         Map<String, StatusResponse> answers = new LinkedHashMap<>();
         Map<String, StateResponse> states = new LinkedHashMap<>();
         Map<String, String> problems = new LinkedHashMap<>();
+        List<String> unreachable = new ArrayList<>();
         List<ServerEndpoint> endpoints = endpoints();
         for (ServerEndpoint endpoint : endpoints) {
             String address = endpoint.toString();
@@ -48,6 +50,9 @@ final class StatusCommand extends ClientCommand {
                     // Another server with the etcd API, such as etcd: it has a status, but no state.
                     continue;
                 }
+                if (CallProblem.neverSent(e)) {
+                    unreachable.add(CallProblem.unreachable(endpoint, e));
+                }
                 problems.put(
                         address,
                         CallProblem.neverSent(e)
@@ -56,8 +61,8 @@ final class StatusCommand extends ClientCommand {
                                         + e.getStatus().getCode() + ")");
             }
         }
-        if (answers.isEmpty()) {
-            throw ClientException.unreachable(List.copyOf(problems.keySet()));
+        if (answers.isEmpty() && unreachable.size() == endpoints.size()) {
+            throw ClientException.unreachable(unreachable);
         }
         if (isJson()) {
             out().println(JsonOutput.statuses(answers, states));

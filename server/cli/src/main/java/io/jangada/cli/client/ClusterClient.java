@@ -58,6 +58,11 @@ public final class ClusterClient {
         this.channels = new Channel[endpoints.size()];
     }
 
+    /** Connects to a server, so that the next call does not include the time for that. */
+    void connect() {
+        Channel unused = call(REPEATABLE, channel -> channel);
+    }
+
     public PutResponse put(PutRequest request) {
         return call(CHECK_KEY, channel -> KVGrpc.newBlockingStub(channel).put(request));
     }

@@ -25,6 +25,7 @@ final class LeaseSession implements AutoCloseable {
     /** Grants a lease. The session uses the client from now on. */
     LeaseSession(ClusterClient client, long ttlSeconds) {
         this.client = client;
+        client.connect();
         long start = System.nanoTime();
         var granted = client.grant(ttlSeconds);
         this.lease = granted.getID();

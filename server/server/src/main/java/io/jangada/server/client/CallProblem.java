@@ -14,7 +14,25 @@ import javax.net.ssl.SSLHandshakeException;
 public final class CallProblem {
     private static final String NO_SERVER = "no server there";
 
+    private static final String USE_CLIENT_PORT = "if it is a peer port, use the port of --listen-client-urls";
+
     private CallProblem() {}
+
+    /** Returns the failure of a request that was never sent, with the text for {@link #unreachable(Throwable)}. */
+    static StatusRuntimeException notConnected(String reason) {
+        return Status.UNAVAILABLE
+                .withDescription(reason)
+                .withCause(new NotConnectedException(reason))
+                .asRuntimeException();
+    }
+
+    private static final class NotConnectedException extends ConnectException {
+        private static final long serialVersionUID = 1L;
+
+        NotConnectedException(String reason) {
+            super(reason);
+        }
+    }
 
     /** Returns true if the server certainly did not receive the request, so that it is safe to repeat. */
     public static boolean neverSent(Throwable failure) {
@@ -24,7 +42,8 @@ public final class CallProblem {
                     || cause instanceof NoRouteToHostException
                     || cause instanceof SSLHandshakeException
                     || cause instanceof NotSslRecordException
-                    || isOtherProtocol(cause)) {
+                    || isOtherProtocol(cause)
+                    || isOtherProtocolWithTls(cause)) {
                 return true;
             }
         }
@@ -37,6 +56,11 @@ public final class CallProblem {
                 && String.valueOf(cause.getMessage()).startsWith("First received frame was not SETTINGS");
     }
 
+    /** Returns whether the server did not select HTTP/2 in the TLS handshake. */
+    private static boolean isOtherProtocolWithTls(Throwable cause) {
+        return String.valueOf(cause.getMessage()).startsWith("UNAVAILABLE: Failed ALPN negotiation");
+    }
+
     /** Returns why a request was {@linkplain #neverSent never sent}. */
     public static String unreachable(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -47,7 +71,16 @@ public final class CallProblem {
                 return "this machine has no route to the host";
             }
             if (isOtherProtocol(cause)) {
-                return "the program at this port does not speak HTTP/2 without TLS";
+                // The message ends with the first bytes from the server. Those of a TLS alert are 15 03.
+                return String.valueOf(cause.getMessage()).contains("bytes: 1503")
+                        ? "it uses TLS; write https:// and set its authority with --cacert"
+                        : "the program at this port does not speak HTTP/2 without TLS; " + USE_CLIENT_PORT;
+            }
+            if (isOtherProtocolWithTls(cause)) {
+                return "the program at this port uses TLS, but not HTTP/2; " + USE_CLIENT_PORT;
+            }
+            if (cause instanceof NotConnectedException) {
+                return String.valueOf(cause.getMessage());
             }
             if (cause instanceof SSLHandshakeException || cause instanceof NotSslRecordException) {
                 return failedHandshake(cause);
@@ -62,7 +95,8 @@ public final class CallProblem {
                 + switch (problem.kind()) {
                     case CERTIFICATE -> "; set its authority with --cacert";
                     case OWN_CERTIFICATE -> "; set one with --cert and --key";
-                    case PLAIN_TEXT, PARAMETERS, OTHER -> "";
+                    case PLAIN_TEXT -> "; write http://";
+                    case PARAMETERS, OTHER -> "";
                 };
     }
 

@@ -33,12 +33,19 @@ public final class ServerEndpoint {
     private final @Nullable ServerTrust trust;
     private final Duration timeout;
     private final @Nullable UserLogin login;
+    private final @Nullable FirstContact contact;
 
-    private ServerEndpoint(HttpUrl url, @Nullable ServerTrust trust, Duration timeout, @Nullable UserLogin login) {
+    private ServerEndpoint(
+            HttpUrl url,
+            @Nullable ServerTrust trust,
+            Duration timeout,
+            @Nullable UserLogin login,
+            @Nullable FirstContact contact) {
         this.url = url;
         this.trust = trust;
         this.timeout = timeout;
         this.login = login;
+        this.contact = contact;
     }
 
     /**
@@ -68,13 +75,26 @@ public final class ServerEndpoint {
         if (secure && trust == null) {
             throw new IllegalArgumentException("'" + text + "' needs certificates");
         }
-        return new ServerEndpoint(
-                HttpUrl.parse((secure ? "https://" : "http://") + authority), secure ? trust : null, timeout, null);
+        HttpUrl url = HttpUrl.parse((secure ? "https://" : "http://") + authority);
+        return new ServerEndpoint(url, secure ? trust : null, timeout, null, null);
     }
 
     /** Returns the same endpoint for calls of a user. */
     public ServerEndpoint as(UserLogin user) {
-        return new ServerEndpoint(url, trust, timeout, user);
+        return new ServerEndpoint(url, trust, timeout, user, contact);
+    }
+
+    /**
+     * Returns the same endpoint for a process that has just started. It {@linkplain FirstContact connects} before it
+     * returns a shared channel or a client, so these methods can fail like a call.
+     */
+    public ServerEndpoint connectingFirst() {
+        return new ServerEndpoint(url, trust, timeout, login, new FirstContact(timeout));
+    }
+
+    /** Returns the same endpoint with another time limit for calls. The limit for connecting stays the same. */
+    public ServerEndpoint withTimeout(Duration limit) {
+        return new ServerEndpoint(url, trust, limit, login, contact);
     }
 
     /** Returns the time limit of each call. */
@@ -109,10 +129,13 @@ public final class ServerEndpoint {
 
     /** Returns a channel whose calls have no time limit. Pings detect a server that has disappeared. */
     public Channel unlimited() {
-        Channel channel = CHANNELS.computeIfAbsent(new Target(url, trust), unused -> builder()
+        ManagedChannel channel = CHANNELS.computeIfAbsent(new Target(url, trust), unused -> builder()
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
                 .build());
+        if (contact != null) {
+            contact.await(channel);
+        }
         return login == null ? channel : ClientInterceptors.intercept(channel, login);
     }
 
