@@ -1,13 +1,17 @@
 package io.jangada.cli;
 
+import com.google.protobuf.Message;
 import io.jangada.cli.client.AdminClient;
 import io.jangada.cli.client.ClusterClient;
 import io.jangada.cli.client.StreamClient;
 import io.jangada.cli.dev.DevLayout;
+import io.jangada.cli.output.JsonOutput;
 import io.jangada.cli.output.OutputFormat;
+import io.jangada.etcd.rpc.AuthGrpc;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.client.ServerTrust;
 import io.jangada.server.client.UserLogin;
+import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigException;
 import java.io.PrintWriter;
@@ -17,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -38,6 +43,7 @@ abstract class ClientCommand implements Callable<Integer> {
     private static final String VARIABLE = "JANGADA_ENDPOINTS";
     private static final String USER_VARIABLE = "JANGADA_USER";
     private static final String PASSWORD_VARIABLE = "JANGADA_PASSWORD";
+    private static final Duration DISK_WORK_TIMEOUT = Duration.ofHours(1);
 
     @Option(
             names = "--endpoints",
@@ -96,6 +102,15 @@ abstract class ClientCommand implements Callable<Integer> {
         return parsed;
     }
 
+    /** Returns the endpoints for a call that rewrites the store. Without {@code --timeout}, it may take an hour. */
+    final List<ServerEndpoint> forDiskWork(List<ServerEndpoint> servers) {
+        return spec.commandLine().getParseResult().hasMatchedOption("--timeout")
+                ? servers
+                : servers.stream()
+                        .map(server -> server.withTimeout(DISK_WORK_TIMEOUT))
+                        .toList();
+    }
+
     private @Nullable UserLogin login() {
         String text = user.isEmpty() ? Objects.requireNonNullElse(System.getenv(USER_VARIABLE), "") : user;
         if (text.isEmpty()) {
@@ -147,6 +162,22 @@ abstract class ClientCommand implements Callable<Integer> {
 
     final boolean isJson() {
         return format == OutputFormat.JSON;
+    }
+
+    /** Prints the response as JSON, or else the lines. Returns the exit code for success. */
+    final int print(Message response, List<String> lines) {
+        (isJson() ? List.of(JsonOutput.of(response)) : lines).forEach(out()::println);
+        return ExitCode.OK;
+    }
+
+    /** Changes users, roles or authentication, and prints the response or the line. */
+    final int changeAuth(Function<AuthGrpc.AuthBlockingStub, Message> change, String line) {
+        return print(clusterClient().changeAuth(change), List.of(line));
+    }
+
+    /** Returns whether this command has an option with this name. */
+    final boolean hasOption(String name) {
+        return spec.findOption(name) != null;
     }
 
     final PrintWriter out() {

@@ -5,6 +5,8 @@ import io.jangada.cli.output.StandardOutput;
 import io.jangada.etcd.mvcc.KeyValue;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
+import io.jangada.etcd.rpc.RequestOp;
+import io.jangada.etcd.rpc.ResponseOp;
 import io.jangada.server.command.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,7 +18,7 @@ import picocli.CommandLine.Option;
         description =
                 "Reads a key or a range. Prints each key and each value on a separate line, and nothing for a missing"
                         + " key.")
-final class GetCommand extends ClientCommand {
+final class GetCommand extends ClientCommand implements TxnCommand.Operation {
     @Mixin
     private KeyOptions range = new KeyOptions();
 
@@ -41,7 +43,7 @@ final class GetCommand extends ClientCommand {
     private boolean valueOnly;
 
     @Override
-    public Integer call() {
+    public RequestOp request() {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(range.begin())
                 .setRangeEnd(range.end())
@@ -51,7 +53,21 @@ final class GetCommand extends ClientCommand {
                 .setKeysOnly(keysOnly)
                 .setCountOnly(countOnly)
                 .build();
-        RangeResponse response = clusterClient().range(request);
+        return RequestOp.newBuilder().setRequestRange(request).build();
+    }
+
+    @Override
+    public Integer call() {
+        print(clusterClient().range(request().getRequestRange()));
+        return ExitCode.OK;
+    }
+
+    @Override
+    public void print(ResponseOp response) {
+        print(response.getResponseRange());
+    }
+
+    private void print(RangeResponse response) {
         if (isJson()) {
             out().println(JsonOutput.of(response));
         } else if (countOnly) {
@@ -66,6 +82,5 @@ final class GetCommand extends ClientCommand {
                 }
             }
         }
-        return ExitCode.OK;
     }
 }

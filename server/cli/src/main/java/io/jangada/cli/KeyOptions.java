@@ -9,13 +9,14 @@ import picocli.CommandLine.Parameters;
 /** The parameters and options that select a key or a range of keys, as in etcdctl. */
 final class KeyOptions {
     /** As the first key: the first of all keys. As the end of a range: no end. */
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+    static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key of a range.")
-    private String key = "";
+    // The index "+" places a parameter after those of the command.
+    @Parameters(index = "+", paramLabel = "KEY", description = "The key, or the first key of a range.")
+    private ByteString key = ByteString.EMPTY;
 
-    @Parameters(index = "1", paramLabel = "RANGE_END", arity = "0..1", description = "The end of the range, exclusive.")
-    private @Nullable String rangeEnd;
+    @Parameters(index = "+", paramLabel = "RANGE_END", arity = "0..1", description = "The end of the range, exclusive.")
+    private @Nullable ByteString rangeEnd;
 
     @Option(names = "--prefix", description = "Select all keys that start with KEY.")
     private boolean prefix;
@@ -25,7 +26,7 @@ final class KeyOptions {
 
     /** Returns the first key. */
     ByteString begin() {
-        return key.isEmpty() && (prefix || fromKey) ? ZERO : ByteString.copyFromUtf8(key);
+        return key.isEmpty() && (prefix || fromKey) ? ZERO : key;
     }
 
     /** Returns the end of the range, exclusive, or an empty string for a single key. */
@@ -37,13 +38,13 @@ final class KeyOptions {
             return ZERO;
         }
         if (prefix) {
-            return endOfPrefix(ByteString.copyFromUtf8(key));
+            return endOfPrefix(key);
         }
-        return rangeEnd == null ? ByteString.EMPTY : ByteString.copyFromUtf8(rangeEnd);
+        return rangeEnd == null ? ByteString.EMPTY : rangeEnd;
     }
 
     /** Returns the first key after all keys with this prefix. */
-    private static ByteString endOfPrefix(ByteString prefix) {
+    static ByteString endOfPrefix(ByteString prefix) {
         byte[] bytes = prefix.toByteArray();
         for (int i = bytes.length - 1; i >= 0; i--) {
             if (bytes[i] != (byte) 0xff) {

@@ -1,6 +1,8 @@
 package io.jangada.cli;
 
+import com.google.protobuf.ByteString;
 import io.jangada.cli.client.ClientException;
+import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.cli.lab.LabCommand;
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.command.CommandRunner;
@@ -17,8 +19,9 @@ import picocli.CommandLine;
 public final class Main {
     private static final String SERVER = "server";
 
-    /** Commands with keys and values as arguments. There, {@code @home} is text and not a file with arguments. */
-    private static final Set<String> KEY_COMMANDS = Set.of("put", "get", "del", "watch", "lock", "elect", "usage");
+    /** Commands with keys, values or passwords as arguments. There, {@code @home} is text and not a file name. */
+    private static final Set<String> KEY_COMMANDS =
+            Set.of("put", "get", "del", "watch", "lock", "elect", "usage", "user", "role");
 
     private Main() {}
 
@@ -62,6 +65,7 @@ public final class Main {
         line.addSubcommand("put", new PutCommand());
         line.addSubcommand("get", new GetCommand());
         line.addSubcommand("del", new DelCommand());
+        line.addSubcommand("txn", new TxnCommand());
         line.addSubcommand("watch", new WatchCommand());
         line.addSubcommand("lease", LeaseCommand.commandLine());
         line.addSubcommand("lock", new LockCommand());
@@ -69,6 +73,11 @@ public final class Main {
         line.addSubcommand("status", new StatusCommand());
         line.addSubcommand("usage", new UsageCommand());
         line.addSubcommand("alarm", AlarmCommand.commandLine());
+        line.addSubcommand("compact", new CompactCommand());
+        line.addSubcommand("defrag", new DefragCommand());
+        line.addSubcommand("user", UserCommand.commandLine());
+        line.addSubcommand("role", RoleCommand.commandLine());
+        line.addSubcommand("auth", AuthCommand.commandLine());
         line.addSubcommand("member", MemberCommand.commandLine());
         line.addSubcommand("transfer", new TransferCommand());
         line.addSubcommand("recover", new RecoverCommand());
@@ -82,6 +91,7 @@ public final class Main {
                         .addSubcommand("watch", new BenchWatchCommand()));
         line.addSubcommand("lab", labs);
         line.addSubcommand("completion", new CompletionCommand());
+        line.registerConverter(ByteString.class, ByteString::copyFromUtf8);
         CommandRunner.configure(line);
         return line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
     }
@@ -89,6 +99,7 @@ public final class Main {
     private static int report(Exception failure, CommandLine command) {
         if (failure instanceof ClientException failed) {
             command.getErr().println("jangada: " + failed.getMessage());
+            ErrorAdvice.of(String.valueOf(failed.getMessage())).lines().forEach(command.getErr()::println);
             return failed.kind() == ClientException.Kind.UNREACHABLE ? ExitCode.UNREACHABLE : ExitCode.FAILED;
         }
         return CommandRunner.report(failure, command);

@@ -5,7 +5,10 @@ import io.jangada.cli.output.JsonOutput;
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
+import io.jangada.etcd.rpc.RequestOp;
+import io.jangada.etcd.rpc.ResponseOp;
 import io.jangada.server.command.ExitCode;
+import io.jangada.server.config.ConfigException;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -13,14 +16,14 @@ import picocli.CommandLine.Parameters;
 
 /** {@code jangada put}: sets a key. */
 @Command(name = "put", description = "Sets a key. Without VALUE, reads the value from standard input.")
-final class PutCommand extends ClientCommand {
+final class PutCommand extends ClientCommand implements TxnCommand.Operation {
     private static final int VALUE_POSITION = 1;
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-    private String key = "";
+    private ByteString key = ByteString.EMPTY;
 
     @Parameters(index = "1", paramLabel = "VALUE", arity = "0..1", description = "The value.")
-    private String value = "";
+    private ByteString value = ByteString.EMPTY;
 
     @Option(names = "--prev-kv", description = "Print the previous key and value.")
     private boolean prevKv;
@@ -36,18 +39,40 @@ final class PutCommand extends ClientCommand {
     private long lease;
 
     @Override
-    public Integer call() throws IOException {
-        PutRequest.Builder request = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
+    public RequestOp request() {
+        if (lacksValue()) {
+            throw new ConfigException("put needs a VALUE");
+        }
+        return RequestOp.newBuilder().setRequestPut(request(value)).build();
+    }
+
+    private boolean lacksValue() {
+        return !isGiven(VALUE_POSITION) && !ignoreValue;
+    }
+
+    private PutRequest request(ByteString content) {
+        return PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(content)
                 .setLease(lease)
                 .setPrevKv(prevKv)
-                .setIgnoreValue(ignoreValue);
-        if (isGiven(VALUE_POSITION)) {
-            request.setValue(ByteString.copyFromUtf8(value));
-        } else if (!ignoreValue) {
-            request.setValue(ByteString.readFrom(System.in));
-        }
-        PutResponse response = clusterClient().put(request.build());
+                .setIgnoreValue(ignoreValue)
+                .build();
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        PutRequest request = request(lacksValue() ? ByteString.readFrom(System.in) : value);
+        print(clusterClient().put(request));
+        return ExitCode.OK;
+    }
+
+    @Override
+    public void print(ResponseOp response) {
+        print(response.getResponsePut());
+    }
+
+    private void print(PutResponse response) {
         if (isJson()) {
             out().println(JsonOutput.of(response));
         } else {
@@ -57,6 +82,5 @@ final class PutCommand extends ClientCommand {
                 StandardOutput.printValue(out(), response.getPrevKv().getValue());
             }
         }
-        return ExitCode.OK;
     }
 }

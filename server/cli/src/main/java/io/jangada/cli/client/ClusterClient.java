@@ -7,6 +7,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.jangada.etcd.rpc.AlarmRequest;
 import io.jangada.etcd.rpc.AlarmResponse;
+import io.jangada.etcd.rpc.AuthGrpc;
+import io.jangada.etcd.rpc.ClusterGrpc;
+import io.jangada.etcd.rpc.CompactionRequest;
+import io.jangada.etcd.rpc.CompactionResponse;
+import io.jangada.etcd.rpc.DefragmentRequest;
+import io.jangada.etcd.rpc.DefragmentResponse;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.DeleteRangeResponse;
 import io.jangada.etcd.rpc.KVGrpc;
@@ -22,10 +28,14 @@ import io.jangada.etcd.rpc.LeaseRevokeResponse;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
+import io.jangada.etcd.rpc.MemberListRequest;
+import io.jangada.etcd.rpc.MemberListResponse;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
+import io.jangada.etcd.rpc.TxnRequest;
+import io.jangada.etcd.rpc.TxnResponse;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.net.ServerError;
@@ -35,8 +45,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes keys, leases and alarms. A write with an unknown outcome is not repeated on another endpoint. Not
- * thread-safe.
+ * Reads and writes keys, leases, alarms, users and roles. A write with an unknown outcome is not repeated on another
+ * endpoint. Not thread-safe.
  *
  * <p>All calls throw {@link ClientException}.
  */
@@ -73,6 +83,39 @@ public final class ClusterClient {
 
     public RangeResponse range(RangeRequest request) {
         return call(REPEATABLE, channel -> KVGrpc.newBlockingStub(channel).range(request));
+    }
+
+    public TxnResponse txn(TxnRequest request) {
+        return call(CHECK_KEY, channel -> KVGrpc.newBlockingStub(channel).txn(request));
+    }
+
+    public CompactionResponse compact(CompactionRequest request) {
+        return call(
+                ". The outcome is unknown. It is safe to repeat the compaction.",
+                channel -> KVGrpc.newBlockingStub(channel).compact(request));
+    }
+
+    public DefragmentResponse defragment() {
+        return call(
+                ". The server may still be working. It is safe to repeat the command.",
+                channel -> MaintenanceGrpc.newBlockingStub(channel).defragment(DefragmentRequest.getDefaultInstance()));
+    }
+
+    public MemberListResponse members() {
+        return call(REPEATABLE, channel -> ClusterGrpc.newBlockingStub(channel)
+                .memberList(MemberListRequest.getDefaultInstance()));
+    }
+
+    /** Reads users, roles or the state of authentication. */
+    public <T> T readAuth(Function<AuthGrpc.AuthBlockingStub, T> read) {
+        return call(REPEATABLE, read.compose(AuthGrpc::newBlockingStub));
+    }
+
+    /** Changes users, roles or the state of authentication. */
+    public <T> T changeAuth(Function<AuthGrpc.AuthBlockingStub, T> change) {
+        return call(
+                ". The outcome is unknown: check it with 'jangada user get', 'role get' or 'auth status'.",
+                change.compose(AuthGrpc::newBlockingStub));
     }
 
     public LeaseGrantResponse grant(long ttlSeconds) {

@@ -2,8 +2,10 @@ package io.jangada.cli.output;
 
 import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.jangada.etcd.rpc.ResponseOp;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -53,7 +55,14 @@ final class JsonLine {
 
     /** Writes a message, or the value of one of its fields. */
     static void value(JsonWriter json, Object value) throws IOException {
-        if (value instanceof Message message) {
+        if (value instanceof ResponseOp operation) {
+            // The JSON of etcdctl has an object for the oneof.
+            json.beginObject().name("Response").beginObject();
+            for (FieldDescriptor field : operation.getAllFields().keySet()) {
+                field(json, operation, field);
+            }
+            json.endObject().endObject();
+        } else if (value instanceof Message message) {
             json.beginObject();
             for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
                 field(json, message, field);
@@ -69,6 +78,8 @@ final class JsonLine {
             json.value(Base64.getEncoder().encodeToString(bytes.toByteArray()));
         } else if (value instanceof Number number) {
             json.value(number);
+        } else if (value instanceof EnumValueDescriptor constant) {
+            json.value(constant.getNumber());
         } else if (value instanceof Boolean flag) {
             json.value(flag);
         } else {

@@ -25,7 +25,7 @@ public final class JsonOutput {
 
     private JsonOutput() {}
 
-    /** Returns the response to a put, a read or a deletion. */
+    /** Returns a response in one line. */
     public static String of(Message response) {
         return JsonLine.of(json -> JsonLine.value(json, response));
     }

@@ -1,0 +1,151 @@
+package io.jangada.cli;
+
+import com.google.protobuf.ByteString;
+import io.jangada.cli.client.ClusterClient;
+import io.jangada.etcd.auth.Permission;
+import io.jangada.etcd.rpc.AuthRoleAddRequest;
+import io.jangada.etcd.rpc.AuthRoleDeleteRequest;
+import io.jangada.etcd.rpc.AuthRoleGetRequest;
+import io.jangada.etcd.rpc.AuthRoleGetResponse;
+import io.jangada.etcd.rpc.AuthRoleGrantPermissionRequest;
+import io.jangada.etcd.rpc.AuthRoleListRequest;
+import io.jangada.etcd.rpc.AuthRoleRevokePermissionRequest;
+import io.jangada.server.command.ExitCode;
+import io.jangada.server.config.ConfigException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code jangada role}. */
+@Command(name = "role", description = "Manages roles and their permissions.")
+final class RoleCommand extends CommandGroup {
+
+    static CommandLine commandLine() {
+        return new CommandLine(new RoleCommand())
+                .addSubcommand(new Add())
+                .addSubcommand(new Delete())
+                .addSubcommand(new Get())
+                .addSubcommand(new ListAll())
+                .addSubcommand(new GrantPermission())
+                .addSubcommand(new RevokePermission());
+    }
+
+    /** Reads a role, and prints it as etcdctl does. */
+    static void printRole(ClientCommand command, ClusterClient client, String name) {
+        var request = AuthRoleGetRequest.newBuilder().setRole(name).build();
+        AuthRoleGetResponse role = client.readAuth(auth -> auth.roleGet(request));
+        List<String> lines = new ArrayList<>(List.of("Role " + name));
+        for (Permission.Type type : List.of(Permission.Type.READ, Permission.Type.WRITE)) {
+            lines.add(type == Permission.Type.READ ? "KV Read:" : "KV Write:");
+            if (name.equals("root") && role.getPermCount() == 0) {
+                lines.add("\t" + keys(ByteString.EMPTY, KeyOptions.ZERO));
+            }
+            for (Permission permission : role.getPermList()) {
+                if (permission.getPermType() == type || permission.getPermType() == Permission.Type.READWRITE) {
+                    ByteString key = permission.getKey();
+                    boolean prefix = !key.isEmpty() && permission.getRangeEnd().equals(KeyOptions.endOfPrefix(key));
+                    lines.add("\t" + keys(key, permission.getRangeEnd())
+                            + (prefix ? " (prefix " + key.toStringUtf8() + ")" : ""));
+                }
+            }
+        }
+        command.print(role, lines);
+    }
+
+    private static String keys(ByteString key, ByteString end) {
+        if (end.isEmpty()) {
+            return key.toStringUtf8();
+        }
+        return "[" + key.toStringUtf8() + ", "
+                + (end.equals(KeyOptions.ZERO) ? "<open ended>" : end.toStringUtf8() + ")");
+    }
+
+    /** A command for one role. */
+    abstract static class OfRole extends ClientCommand {
+        @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.")
+        String name = "";
+    }
+
+    @Command(name = "add", description = "Adds a role without permissions.")
+    static final class Add extends OfRole {
+        @Override
+        public Integer call() {
+            var request = AuthRoleAddRequest.newBuilder().setName(name).build();
+            return changeAuth(auth -> auth.roleAdd(request), "Role " + name + " created");
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a role, and revokes it from all users.")
+    static final class Delete extends OfRole {
+        @Override
+        public Integer call() {
+            var request = AuthRoleDeleteRequest.newBuilder().setRole(name).build();
+            return changeAuth(auth -> auth.roleDelete(request), "Role " + name + " deleted");
+        }
+    }
+
+    @Command(name = "get", description = "Prints the permissions of a role.")
+    static final class Get extends OfRole {
+        @Override
+        public Integer call() {
+            printRole(this, clusterClient(), name);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(name = "list", description = "Lists all roles.")
+    static final class ListAll extends ClientCommand {
+        @Override
+        public Integer call() {
+            var roles = clusterClient().readAuth(auth -> auth.roleList(AuthRoleListRequest.getDefaultInstance()));
+            return print(roles, roles.getRolesList());
+        }
+    }
+
+    @Command(name = "grant-permission", description = "Permits a role to use a key or a range.")
+    static final class GrantPermission extends OfRole {
+        @Parameters(index = "1", paramLabel = "TYPE", description = "read, write or readwrite.")
+        private String type = "";
+
+        @Mixin
+        private KeyOptions range = new KeyOptions();
+
+        @Override
+        public Integer call() {
+            if (!type.matches("(?i)read|write|readwrite")) {
+                throw new ConfigException("Cannot use the TYPE '" + type + "'. Write read, write or readwrite.");
+            }
+            var request = AuthRoleGrantPermissionRequest.newBuilder()
+                    .setName(name)
+                    .setPerm(Permission.newBuilder()
+                            .setPermType(Permission.Type.valueOf(type.toUpperCase(Locale.ROOT)))
+                            .setKey(range.begin())
+                            .setRangeEnd(range.end()))
+                    .build();
+            return changeAuth(auth -> auth.roleGrantPermission(request), "Role " + name + " updated");
+        }
+    }
+
+    @Command(name = "revoke-permission", description = "Revokes a permission. Name its keys as they were granted.")
+    static final class RevokePermission extends OfRole {
+        @Mixin
+        private KeyOptions range = new KeyOptions();
+
+        @Override
+        public Integer call() {
+            var request = AuthRoleRevokePermissionRequest.newBuilder()
+                    .setRole(name)
+                    .setKey(range.begin())
+                    .setRangeEnd(range.end())
+                    .build();
+            String keys = (range.end().isEmpty() ? "key " : "range ") + keys(range.begin(), range.end());
+            return changeAuth(
+                    auth -> auth.roleRevokePermission(request),
+                    "Permission of " + keys + " is revoked from role " + name);
+        }
+    }
+}
