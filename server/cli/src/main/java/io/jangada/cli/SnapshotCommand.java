@@ -1,5 +1,10 @@
 package io.jangada.cli;
 
+import io.jangada.cli.output.StandardOutput;
+import io.jangada.server.config.ConfigException;
+import io.jangada.server.data.BackupFile;
+import java.io.PrintWriter;
+import java.nio.file.Path;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -10,7 +15,8 @@ import picocli.CommandLine.Command;
             "Saves a backup of a running cluster, verifies it, and creates a new cluster from it.",
             "%nTo restore a cluster, run 'snapshot restore' for each member of the new cluster, with the same backup"
                     + " and a new data folder. Then start the servers with the same settings. Keys keep their"
-                    + " revisions. The commands also read the backups of etcd.%n"
+                    + " revisions. The commands also read the backups of etcd, and files that are compressed"
+                    + " with gzip. The file name - stands for standard input or output.%n"
         },
         exitCodeList = {
             "0:success",
@@ -27,5 +33,25 @@ final class SnapshotCommand extends CommandGroup {
                 .addSubcommand("status", new SnapshotStatusCommand())
                 .addSubcommand("convert", new SnapshotConvertCommand())
                 .addSubcommand("restore", SnapshotRestoreCommand.commandLine());
+    }
+
+    /**
+     * Returns the writer for the report of a command that writes a backup to this file.
+     *
+     * @throws ConfigException if the backup would go to a terminal
+     */
+    static PrintWriter reportWriter(Path file, PrintWriter out, PrintWriter err) {
+        if (!BackupFile.isStandardStream(file)) {
+            return out;
+        }
+        if (StandardOutput.isTerminal()) {
+            throw new ConfigException(
+                    "Cannot write a backup to a terminal. Redirect the standard output, or name a file instead of -.");
+        }
+        return err;
+    }
+
+    static String outputName(Path file) {
+        return BackupFile.isStandardStream(file) ? "standard output" : file.toString();
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.server.command.VersionText;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.data.BackupFile;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,10 +41,10 @@ import picocli.CommandLine.Parameters;
             "2:the command line is wrong"
         })
 final class SnapshotConvertCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "FILE", description = "A backup of Jangada or etcd.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "A backup of Jangada or etcd, or - for standard input.")
     private Path file = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "OUTPUT", description = "The file to create.")
+    @Parameters(index = "1", paramLabel = "OUTPUT", description = "The file to create, or - for standard output.")
     private Path output = Path.of("");
 
     @Option(names = "--to", paramLabel = "FORMAT", required = true, description = "The format of OUTPUT: etcd.")
@@ -67,24 +68,26 @@ final class SnapshotConvertCommand implements Callable<Integer> {
             throw new ConfigException("--to is '" + format + "', but the only format is etcd. To move from etcd to"
                     + " Jangada, pass its file to 'jangada snapshot restore'");
         }
-        ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
+        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter report =
+                SnapshotCommand.reportWriter(output, spec.commandLine().getOut(), err);
+        String target = SnapshotCommand.outputName(output);
+        ProgressLines progress = new ProgressLines(err);
+        Map<String, String> newPasswords = passwords == null ? Map.of() : read(passwords, progress);
         try {
             BackupFile.Converted done = new BackupFile(output, progress)
-                    .saveForEtcd(
-                            new BackupFile(file, progress), passwords == null ? Map.of() : read(passwords), overwrite);
+                    .saveForEtcd(new BackupFile(file, progress), newPasswords, overwrite);
             progress.warn(done.notes());
-            spec.commandLine()
-                    .getOut()
-                    .println("Converted revision " + done.source().state().revision() + " with "
-                            + done.source().state().keys() + " keys, " + done.fileBytes() + " bytes, to " + output);
+            report.println("Converted revision " + done.source().state().revision() + " with "
+                    + done.source().state().keys() + " keys, " + done.fileBytes() + " bytes, to " + target);
             return ExitCode.OK;
         } catch (IOException e) {
             throw new ClientException(
-                    ClientException.Kind.FAILED, "Cannot convert to " + output + ": " + e.getMessage());
+                    ClientException.Kind.FAILED, "Cannot convert to " + target + ": " + e.getMessage());
         }
     }
 
-    private static Map<String, String> read(Path file) {
+    private static Map<String, String> read(Path file, ProgressLines progress) {
         List<String> lines;
         try {
             lines = Files.readAllLines(file);
@@ -98,6 +101,11 @@ final class SnapshotConvertCommand implements Callable<Integer> {
             int bytes = parts.length == 2 ? parts[1].getBytes(StandardCharsets.UTF_8).length : 0;
             if (bytes > 0 && bytes <= PasswordHash.MAX_BCRYPT_BYTES) {
                 byName.put(parts[0], parts[1]);
+                if (!parts[1].equals(parts[1].stripTrailing())) {
+                    progress.warn(List.of("line " + (i + 1) + " of " + file + " (--passwords) ends with a blank, which"
+                            + " becomes part of the password of " + parts[0] + ". If that is a mistake, remove it and"
+                            + " convert again."));
+                }
             } else if (!lines.get(i).isBlank()) {
                 throw new ConfigException("line " + (i + 1) + " of " + file + " (--passwords) is invalid. Write"
                         + " NAME:PASSWORD, with a password of 1 to " + PasswordHash.MAX_BCRYPT_BYTES + " bytes");

@@ -53,7 +53,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "A backup of Jangada or etcd, or the file member/snap/db of a stopped etcd.")
+            description = "A backup of Jangada or etcd, member/snap/db of a stopped etcd, or - for standard input.")
     private Path file = Path.of("");
 
     @Option(names = "--config", paramLabel = "FILE", description = "YAML file with the settings of the server.")

@@ -14,9 +14,11 @@ import io.jangada.server.command.ExitCode;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.BackupInfo;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -37,7 +39,10 @@ import picocli.CommandLine.Parameters;
             "3:no server can be reached"
         })
 final class SnapshotSaveCommand extends ClientCommand {
-    @Parameters(paramLabel = "FILE", description = "The file to create.")
+    private static final Set<Status.Code> REJECTED_USER =
+            Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.PERMISSION_DENIED);
+
+    @Parameters(paramLabel = "FILE", description = "The file to create, or - for standard output.")
     private Path file = Path.of("");
 
     @Option(names = "--overwrite", description = "Replace FILE if it exists.")
@@ -50,12 +55,13 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     @Override
     public Integer call() {
+        PrintWriter report = SnapshotCommand.reportWriter(file, out(), err());
         BackupInfo info = save(endpoint());
         if (isJson()) {
-            out().println(BackupReport.json(info));
+            report.println(BackupReport.json(info));
         } else {
-            out().println("Saved revision " + info.header().revision() + " with "
-                    + info.state().keys() + " keys, " + info.fileBytes() + " bytes, in " + file);
+            report.println("Saved revision " + info.header().revision() + " with "
+                    + info.state().keys() + " keys, " + info.fileBytes() + " bytes, in " + SnapshotCommand.outputName(file));
         }
         return ExitCode.OK;
     }
@@ -72,6 +78,7 @@ final class SnapshotSaveCommand extends ClientCommand {
     private ServerEndpoint endpoint() {
         List<String> problems = new ArrayList<>();
         boolean reached = false;
+        boolean rejected = false;
         for (ServerEndpoint endpoint : endpoints()) {
             try {
                 RangeResponse unused = endpoint.kv()
@@ -83,15 +90,16 @@ final class SnapshotSaveCommand extends ClientCommand {
             } catch (StatusRuntimeException e) {
                 boolean neverSent = CallProblem.neverSent(e);
                 reached |= !neverSent;
+                rejected |= REJECTED_USER.contains(e.getStatus().getCode());
                 problems.add(endpoint + ": " + (neverSent ? CallProblem.unreachable(e) : describe(e.getStatus())));
             }
         }
+        String remedy = reached && !serializable
+                ? " If the majority is lost, use --serializable to save the state of one member."
+                : " Name running servers with --endpoints.";
         throw new ClientException(
                 reached ? ClientException.Kind.FAILED : ClientException.Kind.UNREACHABLE,
-                "No server can provide a backup: " + String.join("; ", problems)
-                        + (reached && !serializable
-                                ? ". If the majority is lost, use --serializable to save the state of one member."
-                                : ". Name running servers with --endpoints."));
+                "No server can provide a backup: " + String.join("; ", problems) + "." + (rejected ? "" : remedy));
     }
 
     private static String describe(Status status) {

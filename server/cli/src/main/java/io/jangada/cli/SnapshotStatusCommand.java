@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 final class SnapshotStatusCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
-            description = "A backup of Jangada or etcd, or the file member/snap/db of a stopped etcd.")
+            description = "A backup of Jangada or etcd, member/snap/db of a stopped etcd, or - for standard input.")
     private Path file = Path.of("");
 
     @Option(

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A backup file in the format of Jangada or of etcd. It gets its final name only when it is complete; until then
  * {@code .part} is appended to the name.
+ *
+ * <p>The name {@code -} stands for the standard input or output. A pipe can be read only once. Input may be compressed
+ * with gzip.
  */
 public final class BackupFile {
     private static final int BUFFER_BYTES = 1 << 20;
@@ -44,6 +47,7 @@ public final class BackupFile {
     private final Path file;
     private final Path part;
     private final Progress progress;
+    private final boolean standardStream;
 
     public BackupFile(Path file) {
         this(file, Progress.NONE);
@@ -51,8 +55,14 @@ public final class BackupFile {
 
     public BackupFile(Path file, Progress progress) {
         this.progress = progress;
+        this.standardStream = isStandardStream(file);
         this.file = file.toAbsolutePath();
         this.part = this.file.resolveSibling(file.getFileName() + ".part");
+    }
+
+    /** Returns whether this name stands for the standard input or output. */
+    public static boolean isStandardStream(Path file) {
+        return file.toString().equals("-");
     }
 
     /** Opens the stream that contains the backup. */
@@ -69,7 +79,15 @@ public final class BackupFile {
      * @throws IOException if the backup cannot be saved; the message says why, and no partial file remains
      */
     public BackupInfo save(Source source, boolean overwrite) throws IOException {
-        return write(overwrite, channel -> copy(source, channel));
+        if (!standardStream) {
+            return write(overwrite, channel -> copy(source, channel));
+        }
+        String name = "the backup";
+        Path scratch = temporaryFolder();
+        try (InputStream sent = new CopyingStream(source.open(), new BackupOutput())) {
+            return new BackupInput(sent, name)
+                    .read(scratch, in -> BackupInfo.read(in, name), copy -> verifyOfEtcd(copy, name, scratch));
+        }
     }
 
     @FunctionalInterface
@@ -148,10 +166,13 @@ public final class BackupFile {
             }
             in.transferTo(out);
         }
-        BackupInfo info = EtcdBackup.restore(
-                channel, file.toString(), folder(), progress, BackupFile::discard, (key, value) -> {});
+        return verifyOfEtcd(channel, file.toString(), folder());
+    }
+
+    private BackupInfo verifyOfEtcd(FileChannel channel, String name, Path scratch) throws IOException {
+        BackupInfo info = EtcdBackup.restore(channel, name, scratch, progress, BackupFile::discard, (key, value) -> {});
         if (info.format() != BackupInfo.Format.ETCD_BACKUP) {
-            throw BackupFormatException.damaged(file.toString(), info.fileBytes(), "it ends without its digest");
+            throw BackupFormatException.damaged(name, info.fileBytes(), "it ends without its digest");
         }
         return info;
     }
@@ -183,15 +204,18 @@ public final class BackupFile {
      * @throws IOException if the file is invalid; the message says where and why
      */
     public BackupInfo verify() throws IOException {
-        return readRecords(Path.of(System.getProperty("java.io.tmpdir")), (key, value) -> {});
+        return readRecords(temporaryFolder(), (key, value) -> {});
+    }
+
+    static Path temporaryFolder() {
+        return Path.of(System.getProperty("java.io.tmpdir"));
     }
 
     private BackupInfo readRecords(Path scratch, BiConsumer<byte[], byte[]> receiver) throws IOException {
-        try (FileChannel channel = read()) {
-            return isOfEtcd(channel)
-                    ? EtcdBackup.restore(channel, file.toString(), scratch, progress, BackupFile::discard, receiver)
-                    : BackupInfo.readRecords(stream(channel), file.toString(), receiver);
-        }
+        return read(
+                scratch,
+                in -> BackupInfo.readRecords(in, inputName(), receiver),
+                channel -> EtcdBackup.restore(channel, inputName(), scratch, progress, BackupFile::discard, receiver));
     }
 
     /**
@@ -201,11 +225,10 @@ public final class BackupFile {
      * @throws IOException if the file is invalid; the message says where and why
      */
     public BackupInfo restore(Path scratch, BackupInfo.Target target) throws IOException {
-        try (FileChannel channel = read()) {
-            return isOfEtcd(channel)
-                    ? EtcdBackup.restore(channel, file.toString(), scratch, progress, target, (key, value) -> {})
-                    : BackupInfo.restore(stream(channel), file.toString(), target);
-        }
+        return read(
+                scratch,
+                in -> BackupInfo.restore(in, inputName(), target),
+                channel -> EtcdBackup.restore(channel, inputName(), scratch, progress, target, (key, value) -> {}));
     }
 
     /**
@@ -223,19 +246,50 @@ public final class BackupFile {
      */
     public Converted saveForEtcd(BackupFile source, Map<String, String> passwords, boolean overwrite)
             throws IOException {
-        return write(overwrite, channel -> {
-            try (EtcdExport export = new EtcdExport(new Scratch.Place(folder(), 0), passwords)) {
-                BackupInfo info = source.readRecords(folder(), export);
-                StateSummary state = info.state();
-                OutputStream out = Channels.newOutputStream(channel);
-                List<String> notes = new ArrayList<>(info.notes());
-                notes.addAll(
-                        export.write(state.appliedIndex(), state.revision(), state.compactRevision(), out, progress));
-                return new Converted(info, channel.size(), notes);
-            } catch (UncheckedIOException e) {
-                throw new IOException(e.getMessage(), e);
+        if (standardStream) {
+            BackupOutput out = new BackupOutput();
+            return export(source, passwords, temporaryFolder(), out, out::bytes);
+        }
+        return write(
+                overwrite,
+                channel -> export(source, passwords, folder(), Channels.newOutputStream(channel), channel::size));
+    }
+
+    @FunctionalInterface
+    private interface Size {
+        long bytes() throws IOException;
+    }
+
+    private Converted export(
+            BackupFile source, Map<String, String> passwords, Path scratch, OutputStream out, Size written)
+            throws IOException {
+        try (EtcdExport export = new EtcdExport(new Scratch.Place(scratch, 0), passwords)) {
+            BackupInfo info = source.readRecords(scratch, export);
+            StateSummary state = info.state();
+            List<String> notes = new ArrayList<>(info.notes());
+            notes.addAll(export.write(state.appliedIndex(), state.revision(), state.compactRevision(), out, progress));
+            return new Converted(info, written.bytes(), notes);
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private String inputName() {
+        return standardStream ? "standard input" : file.toString();
+    }
+
+    private BackupInfo read(
+            Path scratch, BackupInput.Reading<InputStream> ofJangada, BackupInput.Reading<FileChannel> ofEtcd)
+            throws IOException {
+        if (standardStream) {
+            return new BackupInput(System.in, inputName()).read(scratch, ofJangada, ofEtcd);
+        }
+        try (FileChannel channel = read()) {
+            if (BackupInput.isCompressed(channel)) {
+                return new BackupInput(stream(channel), inputName()).read(scratch, ofJangada, ofEtcd);
             }
-        });
+            return isOfEtcd(channel) ? ofEtcd.from(channel) : ofJangada.from(stream(channel));
+        }
     }
 
     private FileChannel read() throws IOException {
