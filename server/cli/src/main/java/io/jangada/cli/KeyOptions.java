@@ -1,57 +1,28 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
-import io.jangada.server.config.ConfigException;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The parameters and options that select a key or a range of keys, as in etcdctl. */
 final class KeyOptions {
-    /** As the first key: the first of all keys. As the end of a range: no end. */
-    static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
-
-    // The index "+" places a parameter after those of the command.
-    @Parameters(index = "+", paramLabel = "KEY", description = "The key, or the first key of a range.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key of a range.")
     private ByteString key = ByteString.EMPTY;
 
-    @Parameters(index = "+", paramLabel = "RANGE_END", arity = "0..1", description = "The end of the range, exclusive.")
+    @Parameters(index = "1", paramLabel = "RANGE_END", arity = "0..1", description = "The end of the range, exclusive.")
     private @Nullable ByteString rangeEnd;
 
-    @Option(names = "--prefix", description = "Select all keys that start with KEY.")
-    private boolean prefix;
-
-    @Option(names = "--from-key", description = "Select KEY and all keys after it.")
-    private boolean fromKey;
+    @Mixin
+    private RangeOptions range = new RangeOptions();
 
     /** Returns the first key. */
     ByteString begin() {
-        return key.isEmpty() && (prefix || fromKey) ? ZERO : key;
+        return range.begin(key);
     }
 
     /** Returns the end of the range, exclusive, or an empty string for a single key. */
     ByteString end() {
-        if ((prefix && fromKey) || (rangeEnd != null && (prefix || fromKey))) {
-            throw new ConfigException("RANGE_END, --prefix and --from-key exclude each other. Give only one of them.");
-        }
-        if (fromKey || (prefix && key.isEmpty())) {
-            return ZERO;
-        }
-        if (prefix) {
-            return endOfPrefix(key);
-        }
-        return rangeEnd == null ? ByteString.EMPTY : rangeEnd;
-    }
-
-    /** Returns the first key after all keys with this prefix. */
-    static ByteString endOfPrefix(ByteString prefix) {
-        byte[] bytes = prefix.toByteArray();
-        for (int i = bytes.length - 1; i >= 0; i--) {
-            if (bytes[i] != (byte) 0xff) {
-                bytes[i]++;
-                return ByteString.copyFrom(bytes, 0, i + 1);
-            }
-        }
-        return ZERO;
+        return range.end(key, rangeEnd);
     }
 }

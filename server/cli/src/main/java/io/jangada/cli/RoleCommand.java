@@ -1,8 +1,10 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.ClusterClient;
 import io.jangada.etcd.auth.Permission;
+import io.jangada.etcd.rpc.AuthGrpc;
 import io.jangada.etcd.rpc.AuthRoleAddRequest;
 import io.jangada.etcd.rpc.AuthRoleDeleteRequest;
 import io.jangada.etcd.rpc.AuthRoleGetRequest;
@@ -10,11 +12,13 @@ import io.jangada.etcd.rpc.AuthRoleGetResponse;
 import io.jangada.etcd.rpc.AuthRoleGrantPermissionRequest;
 import io.jangada.etcd.rpc.AuthRoleListRequest;
 import io.jangada.etcd.rpc.AuthRoleRevokePermissionRequest;
+import io.jangada.kv.model.KvError;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,18 +40,17 @@ final class RoleCommand extends CommandGroup {
 
     /** Reads a role, and prints it as etcdctl does. */
     static void printRole(ClientCommand command, ClusterClient client, String name) {
-        var request = AuthRoleGetRequest.newBuilder().setRole(name).build();
-        AuthRoleGetResponse role = client.readAuth(auth -> auth.roleGet(request));
+        AuthRoleGetResponse role = client.readAuth(auth -> readRole(auth, name));
         List<String> lines = new ArrayList<>(List.of("Role " + name));
         for (Permission.Type type : List.of(Permission.Type.READ, Permission.Type.WRITE)) {
             lines.add(type == Permission.Type.READ ? "KV Read:" : "KV Write:");
             if (name.equals("root") && role.getPermCount() == 0) {
-                lines.add("\t" + keys(ByteString.EMPTY, KeyOptions.ZERO));
+                lines.add("\t" + keys(ByteString.EMPTY, RangeOptions.ZERO));
             }
             for (Permission permission : role.getPermList()) {
                 if (permission.getPermType() == type || permission.getPermType() == Permission.Type.READWRITE) {
                     ByteString key = permission.getKey();
-                    boolean prefix = !key.isEmpty() && permission.getRangeEnd().equals(KeyOptions.endOfPrefix(key));
+                    boolean prefix = !key.isEmpty() && permission.getRangeEnd().equals(RangeOptions.endOfPrefix(key));
                     lines.add("\t" + keys(key, permission.getRangeEnd())
                             + (prefix ? " (prefix " + key.toStringUtf8() + ")" : ""));
                 }
@@ -56,12 +59,25 @@ final class RoleCommand extends CommandGroup {
         command.print(role, lines);
     }
 
+    /** The role root can be granted, and has its effect, even if it was never added. */
+    private static AuthRoleGetResponse readRole(AuthGrpc.AuthBlockingStub auth, String name) {
+        try {
+            return auth.roleGet(AuthRoleGetRequest.newBuilder().setRole(name).build());
+        } catch (StatusRuntimeException e) {
+            String error = e.getStatus().getDescription();
+            if (name.equals("root") && KvError.ROLE_NOT_FOUND.text().equals(error)) {
+                return AuthRoleGetResponse.getDefaultInstance();
+            }
+            throw e;
+        }
+    }
+
     private static String keys(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return key.toStringUtf8();
         }
         return "[" + key.toStringUtf8() + ", "
-                + (end.equals(KeyOptions.ZERO) ? "<open ended>" : end.toStringUtf8() + ")");
+                + (end.equals(RangeOptions.ZERO) ? "<open ended>" : end.toStringUtf8() + ")");
     }
 
     /** A command for one role. */
@@ -111,8 +127,14 @@ final class RoleCommand extends CommandGroup {
         @Parameters(index = "1", paramLabel = "TYPE", description = "read, write or readwrite.")
         private String type = "";
 
+        @Parameters(index = "2", paramLabel = "KEY", description = "The key, or the first key of a range.")
+        private ByteString key = ByteString.EMPTY;
+
+        @Parameters(index = "3", paramLabel = "RANGE_END", arity = "0..1", description = "The end, exclusive.")
+        private @Nullable ByteString rangeEnd;
+
         @Mixin
-        private KeyOptions range = new KeyOptions();
+        private RangeOptions range = new RangeOptions();
 
         @Override
         public Integer call() {
@@ -123,8 +145,8 @@ final class RoleCommand extends CommandGroup {
                     .setName(name)
                     .setPerm(Permission.newBuilder()
                             .setPermType(Permission.Type.valueOf(type.toUpperCase(Locale.ROOT)))
-                            .setKey(range.begin())
-                            .setRangeEnd(range.end()))
+                            .setKey(range.begin(key))
+                            .setRangeEnd(range.end(key, rangeEnd)))
                     .build();
             return changeAuth(auth -> auth.roleGrantPermission(request), "Role " + name + " updated");
         }
@@ -132,17 +154,24 @@ final class RoleCommand extends CommandGroup {
 
     @Command(name = "revoke-permission", description = "Revokes a permission. Name its keys as they were granted.")
     static final class RevokePermission extends OfRole {
+        @Parameters(index = "1", paramLabel = "KEY", description = "The key, or the first key of a range.")
+        private ByteString key = ByteString.EMPTY;
+
+        @Parameters(index = "2", paramLabel = "RANGE_END", arity = "0..1", description = "The end, exclusive.")
+        private @Nullable ByteString rangeEnd;
+
         @Mixin
-        private KeyOptions range = new KeyOptions();
+        private RangeOptions range = new RangeOptions();
 
         @Override
         public Integer call() {
             var request = AuthRoleRevokePermissionRequest.newBuilder()
                     .setRole(name)
-                    .setKey(range.begin())
-                    .setRangeEnd(range.end())
+                    .setKey(range.begin(key))
+                    .setRangeEnd(range.end(key, rangeEnd))
                     .build();
-            String keys = (range.end().isEmpty() ? "key " : "range ") + keys(range.begin(), range.end());
+            String keys = (request.getRangeEnd().isEmpty() ? "key " : "range ")
+                    + keys(request.getKey(), request.getRangeEnd());
             return changeAuth(
                     auth -> auth.roleRevokePermission(request),
                     "Permission of " + keys + " is revoked from role " + name);

@@ -61,7 +61,8 @@ final class SnapshotSaveCommand extends ClientCommand {
             report.println(BackupReport.json(info));
         } else {
             report.println("Saved revision " + info.header().revision() + " with "
-                    + info.state().keys() + " keys, " + info.fileBytes() + " bytes, in " + SnapshotCommand.outputName(file));
+                    + info.state().keys() + " keys, " + info.fileBytes() + " bytes, in "
+                    + SnapshotCommand.outputName(file));
         }
         return ExitCode.OK;
     }

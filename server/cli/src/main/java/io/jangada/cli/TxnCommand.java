@@ -102,6 +102,7 @@ final class TxnCommand extends ClientCommand {
         CommandLine.ParseResult parsed = new CommandLine(operation)
                 .setOut(out())
                 .setExpandAtFiles(false)
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(ByteString.class, word -> ByteString.copyFrom(word, TxnSyntax.BYTES))
                 .parseArgs(words.stream().skip(1).toArray(String[]::new));
         for (OptionSpec option : parsed.matchedOptions()) {

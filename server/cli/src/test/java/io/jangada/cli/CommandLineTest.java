@@ -52,6 +52,15 @@ class CommandLineTest {
                 "put",
                 "get",
                 "del",
+                "txn",
+                "compact",
+                "defrag",
+                "user",
+                "user add",
+                "role",
+                "role grant-permission",
+                "auth",
+                "auth enable",
                 "watch",
                 "lease",
                 "lease grant",
@@ -301,7 +310,7 @@ class CommandLineTest {
                     .isEqualTo(ExitCode.UNREACHABLE);
             answering.join();
         }
-        assertThat(err.toString()).contains("(the program at this port does not speak HTTP/2 without TLS)");
+        assertThat(err.toString()).contains("does not speak HTTP/2 without TLS; if it uses TLS, write https://");
     }
 
     private static void answerAsAWebServer(ServerSocket web) {

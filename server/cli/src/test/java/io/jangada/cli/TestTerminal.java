@@ -2,6 +2,8 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -47,6 +49,17 @@ final class TestTerminal implements AutoCloseable {
                     .ifPresent(at -> words.add(at, "--timeout=60000"));
         }
         return Main.run(new PrintWriter(out, true), new PrintWriter(err, true), words.toArray(String[]::new));
+    }
+
+    /** Runs a command with this standard input. */
+    int runWithInput(byte[] input, String... arguments) {
+        InputStream original = System.in;
+        System.setIn(new ByteArrayInputStream(input));
+        try {
+            return run(arguments);
+        } finally {
+            System.setIn(original);
+        }
     }
 
     void succeeds(String... arguments) {

@@ -2,19 +2,9 @@ package io.jangada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.jangada.etcd.auth.Permission;
-import io.jangada.etcd.rpc.AuthEnableRequest;
-import io.jangada.etcd.rpc.AuthGrpc;
-import io.jangada.etcd.rpc.AuthRoleAddRequest;
-import io.jangada.etcd.rpc.AuthRoleGrantPermissionRequest;
-import io.jangada.etcd.rpc.AuthUserAddRequest;
-import io.jangada.etcd.rpc.AuthUserGrantRoleRequest;
-import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,35 +17,23 @@ class UserOptionTest {
     }
 
     /** Adds root with all permissions, and alice with those for keys that start with a. */
-    private static void addUsers(String endpoint) {
-        AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(
-                ServerEndpoint.parse(endpoint, Duration.ofSeconds(20)).kv().getChannel());
-        auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("a").build());
-        auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
-                .setName("a")
-                .setPerm(Permission.newBuilder()
-                        .setPermType(Permission.Type.READWRITE)
-                        .setKey(ByteString.copyFromUtf8("a"))
-                        .setRangeEnd(ByteString.copyFromUtf8("b")))
-                .build());
-        Map.of("root", "root", "alice", "a").forEach((user, role) -> {
-            auth.userAdd(AuthUserAddRequest.newBuilder()
-                    .setName(user)
-                    .setPassword("pw:" + user)
-                    .build());
-            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
-                    .setUser(user)
-                    .setRole(role)
-                    .build());
-        });
-        auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    private static void addUsers(TestTerminal terminal, String endpoint) {
+        for (String command : List.of(
+                "role add a",
+                "role grant-permission a readwrite a b",
+                "user add root:pw:root",
+                "user add alice:pw:alice",
+                "user grant-role alice a",
+                "auth enable")) {
+            terminal.succeeds((command + " --endpoints=" + endpoint).split(" ", -1));
+        }
     }
 
     @Test
     void oneLoginWorksOnAllServers() throws Exception {
         try (TestCluster cluster = new TestCluster(folder, 3);
                 TestTerminal terminal = new TestTerminal()) {
-            addUsers(cluster.endpoint(0));
+            addUsers(terminal, cluster.endpoint(0));
             String alice = "--user=alice:pw:alice";
             String root = "--user=root:pw:root";
             for (int i = 0; i < 3; i++) {
@@ -65,9 +43,9 @@ class UserOptionTest {
             terminal.succeeds("get", all, alice, "--prefix", "a");
             assertThat(terminal.out.toString()).contains("a0", "a1", "a2");
             assertThat(terminal.run("get", all, alice, "b")).isEqualTo(ExitCode.FAILED);
-            assertThat(terminal.err.toString()).contains("permission denied");
+            assertThat(terminal.err.toString()).contains("permission denied", "jangada role grant-permission");
             assertThat(terminal.run("get", all, "a0")).isEqualTo(ExitCode.FAILED);
-            assertThat(terminal.err.toString()).contains("user name is empty");
+            assertThat(terminal.err.toString()).contains("user name is empty", "log in with --user");
             assertThat(terminal.run("get", all, "--user=alice:wrong", "a0")).isEqualTo(ExitCode.FAILED);
             assertThat(terminal.err.toString()).contains("invalid user ID or password");
             terminal.succeeds("usage", all, alice, "a", "--limit=2");
@@ -80,6 +58,9 @@ class UserOptionTest {
             terminal.succeeds("snapshot", "save", all, root, backup);
             terminal.succeeds("status", all);
             terminal.succeeds("transfer", all, root);
+            terminal.succeeds("defrag", "--cluster", "--endpoints=" + cluster.endpoint(0), root);
+            assertThat(terminal.out.toString().lines().filter(line -> line.startsWith("Finished defragmenting")))
+                    .hasSize(3);
         }
     }
 }

@@ -47,9 +47,6 @@ public final class ErrorAdvice {
                             + " 'jangada role grant-permission'. Administration needs the role root."),
             Map.entry(KvError.ROOT_USER_MISSING.text(), "Add the user with 'jangada user add root'."),
             Map.entry(
-                    KvError.ROOT_ROLE_MISSING.text(),
-                    "Add the role with 'jangada role add root' and 'jangada user grant-role root root'."),
-            Map.entry(
                     ServerError.NO_LEADER.text(),
                     "A majority of the voters must run and reach each other. Check them with 'jangada status'."));
 

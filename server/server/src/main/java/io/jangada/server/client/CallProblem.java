@@ -14,7 +14,7 @@ import javax.net.ssl.SSLHandshakeException;
 public final class CallProblem {
     private static final String NO_SERVER = "no server there";
 
-    private static final String USE_CLIENT_PORT = "if it is a peer port, use the port of --listen-client-urls";
+    private static final String USE_CLIENT_PORT = "use the port of --listen-client-urls";
 
     private CallProblem() {}
 
@@ -71,13 +71,14 @@ public final class CallProblem {
                 return "this machine has no route to the host";
             }
             if (isOtherProtocol(cause)) {
-                // The message ends with the first bytes from the server. Those of a TLS alert are 15 03.
-                return String.valueOf(cause.getMessage()).contains("bytes: 1503")
-                        ? "it uses TLS; write https:// and set its authority with --cacert"
-                        : "the program at this port does not speak HTTP/2 without TLS; " + USE_CLIENT_PORT;
+                // The message ends with the first bytes from the server. Those of a peer port are "JNGD".
+                return String.valueOf(cause.getMessage()).contains("bytes: 4a4e4744")
+                        ? "it is a peer port; " + USE_CLIENT_PORT
+                        : "the program at this port does not speak HTTP/2 without TLS; if it uses TLS, write https://"
+                                + " and set its authority with --cacert";
             }
             if (isOtherProtocolWithTls(cause)) {
-                return "the program at this port uses TLS, but not HTTP/2; " + USE_CLIENT_PORT;
+                return "the program at this port uses TLS, but not HTTP/2; if it is a peer port, " + USE_CLIENT_PORT;
             }
             if (cause instanceof NotConnectedException) {
                 return String.valueOf(cause.getMessage());
