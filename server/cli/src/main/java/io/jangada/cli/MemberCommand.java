@@ -7,7 +7,9 @@ import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
 import io.jangada.etcd.admin.MemberState;
 import io.jangada.etcd.admin.StateResponse;
+import io.jangada.etcd.rpc.MemberUpdateRequest;
 import io.jangada.server.command.ExitCode;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,6 +32,7 @@ final class MemberCommand extends CommandGroup {
                 .addSubcommand("list", new MemberListCommand())
                 .addSubcommand("add", new MemberAddCommand())
                 .addSubcommand("replace", new MemberReplaceCommand())
+                .addSubcommand("update", new MemberUpdateCommand())
                 .addSubcommand(
                         "promote",
                         MemberChangeCommand.commandLine(
@@ -126,6 +129,28 @@ final class MemberCommand extends CommandGroup {
                         .forEach(out()::println);
             }
             return ExitCode.OK;
+        }
+    }
+
+    /** {@code jangada member update}. */
+    @Command(name = "update", description = "Changes the peer URLs of a member.")
+    static final class MemberUpdateCommand extends ClientCommand {
+        @Parameters(paramLabel = "MEMBER", description = "Name or ID of the member.")
+        private String member = "";
+
+        @Option(names = "--peer-urls", paramLabel = "URL", split = ",", required = true, description = "The new URLs.")
+        private List<String> urls = List.of();
+
+        @Override
+        public Integer call() {
+            MemberState changed = adminClient().find(member);
+            MemberUpdateRequest request = MemberUpdateRequest.newBuilder()
+                    .setID(changed.getId())
+                    .addAllPeerURLs(urls)
+                    .build();
+            String line = "Member " + AdminClient.nameOf(changed) + " (" + Long.toHexString(changed.getId())
+                    + ") has been updated.";
+            return print(clusterClient().updateMember(request), List.of(line));
         }
     }
 

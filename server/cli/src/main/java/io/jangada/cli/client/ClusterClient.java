@@ -30,6 +30,8 @@ import io.jangada.etcd.rpc.LeaseTimeToLiveResponse;
 import io.jangada.etcd.rpc.MaintenanceGrpc;
 import io.jangada.etcd.rpc.MemberListRequest;
 import io.jangada.etcd.rpc.MemberListResponse;
+import io.jangada.etcd.rpc.MemberUpdateRequest;
+import io.jangada.etcd.rpc.MemberUpdateResponse;
 import io.jangada.etcd.rpc.PutRequest;
 import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeRequest;
@@ -104,6 +106,12 @@ public final class ClusterClient {
     public MemberListResponse members() {
         return call(REPEATABLE, channel -> ClusterGrpc.newBlockingStub(channel)
                 .memberList(MemberListRequest.getDefaultInstance()));
+    }
+
+    public MemberUpdateResponse updateMember(MemberUpdateRequest request) {
+        return call(
+                ". The outcome is unknown: check 'jangada member list' before you repeat the change.",
+                channel -> ClusterGrpc.newBlockingStub(channel).memberUpdate(request));
     }
 
     /** Reads users, roles or the state of authentication. */

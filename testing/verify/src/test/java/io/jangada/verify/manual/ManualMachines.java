@@ -11,7 +11,10 @@ import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.LocalCommand;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +42,8 @@ final class ManualMachines implements AutoCloseable {
     private static final Pattern FILE =
             Pattern.compile("(?<=[ =])((certs|new|rescue)(/\\S+|(?= |$))|n\\d\\.yaml|backup-\\w+|"
                     + "both\\.crt|\\w+\\.db|passwords\\.txt)");
-    private static final Set<String> CLIENT_COMMANDS = Set.of("status", "put", "get", "member", "transfer", "usage");
+    private static final Set<String> CLIENT_COMMANDS =
+            Set.of("status", "put", "get", "member", "transfer", "usage", "user", "auth");
 
     final Map<String, String> environment = new TreeMap<>();
     /** The answer to questions for a password. */
@@ -118,8 +122,7 @@ final class ManualMachines implements AutoCloseable {
             return shell("true");
         } else if (!program.equals("jangada")) {
             String options = program.equals("etcdctl") ? " --dial-timeout 60s --command-timeout 60s" : "";
-            boolean asks = line.matches("etcdctl user (add|passwd) .*");
-            return shell(asks ? "echo " + password + " | " + line + options + " --interactive=false" : line + options);
+            return shell(line + options);
         } else if (words.get(0).equals("server")) {
             start(machine, words.subList(1, words.size()));
             return shell("true");
@@ -130,7 +133,20 @@ final class ManualMachines implements AutoCloseable {
         if (CLIENT_COMMANDS.contains(words.get(0)) || words.contains("save")) {
             addVariables(words);
         }
-        return LocalCommand.run(words.toArray(String[]::new));
+        return line.matches("jangada user (add|passwd) .*")
+                ? runWithPassword(words)
+                : LocalCommand.run(words.toArray(String[]::new));
+    }
+
+    private ChildProcess.Finished runWithPassword(List<String> words) {
+        words.add("--interactive=false");
+        InputStream original = System.in;
+        System.setIn(new ByteArrayInputStream(password.getBytes(StandardCharsets.UTF_8)));
+        try {
+            return LocalCommand.run(words.toArray(String[]::new));
+        } finally {
+            System.setIn(original);
+        }
     }
 
     private void addVariables(List<String> words) {

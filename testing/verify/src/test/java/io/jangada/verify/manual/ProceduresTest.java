@@ -51,7 +51,6 @@ final class ProceduresTest {
     }
 
     private void startCluster(UnaryOperator<String> settings) throws IOException {
-        assumeTrue(EtcdProcess.programNamed("etcdctl").isPresent(), "etcdctl is not installed");
         List<String> commands = SETUP.commands();
         runForAll(commands.subList(0, 3));
         for (int machine : ALL) {
@@ -233,7 +232,11 @@ final class ProceduresTest {
     @Test
     void theDataMovesToEtcdAndBack() throws IOException {
         assumeTrue(EtcdProcess.program().isPresent(), "etcd is not installed");
+        assumeTrue(EtcdProcess.programNamed("etcdctl").isPresent(), "etcdctl is not installed");
         startCluster();
+        runOnce(List.of(
+                "export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=https://10.0.0.1:2379 ETCDCTL_USER=root:PASSWORD",
+                "export ETCDCTL_CACERT=certs/ca.crt ETCDCTL_CERT=certs/admin.crt ETCDCTL_KEY=certs/admin.key"));
         runOnce(ManualSection.of("monitoring", "Usage by prefix").commands());
         List<String> back =
                 ManualSection.of("moving-from-etcd", "Move back to etcd").commands();
