@@ -16,7 +16,7 @@ public interface BatchingStateMachine<R> extends StateMachine<R> {
      * Applies commands in order. The node never waits to fill a batch. It calls {@link #batchApplied(long, long)} after
      * one or more calls of this method.
      *
-     * @param commands 1 to 1,024 entries; fewer if they reach 4 MiB. The payloads are shared: do not modify them
+     * @param commands 1 to 1,024 entries; fewer if they reach 1 MiB. The payloads are shared: do not modify them
      * @return one result for each command, in the same order
      */
     List<R> applyAll(List<Entry> commands);

@@ -134,7 +134,15 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
         OpenRequests<R> requests = new OpenRequests<>(initial, (seed << 32) + 1);
         EffectExecutor<R> executor = new EffectExecutor<>(
-                initial.group(), raft, ports.transport(), journal, applier, background, requests, meters);
+                initial.group(),
+                raft,
+                ports.transport(),
+                journal,
+                applier,
+                background,
+                requests,
+                meters,
+                initial.raft().limits());
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, ports.transport(), meters);
         LoopTimers timers =

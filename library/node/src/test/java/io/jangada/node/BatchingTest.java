@@ -62,7 +62,7 @@ class BatchingTest {
 
     @Test
     void largeCommandsEndABatchEarly() {
-        assertThat(propose(5, 1 << 20).get(4)).isCompletedWithValue("at 6");
+        assertThat(propose(5, 1 << 18).get(4)).isCompletedWithValue("at 6");
         assertThat(calls).containsExactly("4 commands", "1 commands");
     }
 

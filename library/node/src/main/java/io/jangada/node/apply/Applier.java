@@ -38,8 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Applier<R> implements Worker {
     private static final int BATCH_ENTRIES = 1024;
+    /** A state machine can keep all commands of a batch in memory. */
+    private static final int BATCH_BYTES = 1 << 20;
+
     private static final int READ_BYTES = 1 << 20;
-    private static final long MAX_QUEUED_BYTES = 32 << 20;
 
     private final MachineCalls<R> machine;
     private final LocalNode.Ports ports;
@@ -57,6 +59,7 @@ public final class Applier<R> implements Worker {
     private long lastIndex;
 
     private long lastTerm;
+    private long batchBytes;
     /** The last entry whose effects are visible: its batch is complete. */
     private volatile long appliedIndex;
 
@@ -108,8 +111,8 @@ public final class Applier<R> implements Worker {
     }
 
     /** Returns whether committed entries should wait on the disk instead of in memory. Thread-safe. */
-    public boolean isMemoryShort() {
-        return entryBytes() > MAX_QUEUED_BYTES || inbox.memory().isTight();
+    public boolean isMemoryShort(long maxQueuedBytes) {
+        return entryBytes() > maxQueuedBytes || inbox.memory().isTight();
     }
 
     /** Returns the number of reads that are queued or wait for their index. Thread-safe. */
@@ -328,7 +331,9 @@ public final class Applier<R> implements Worker {
         }
         if (lastIndex == appliedIndex) {
             timer.batchStarts();
+            batchBytes = 0;
         }
+        batchBytes += entry.payload().length;
         try {
             machine.apply(entry);
         } catch (IOException e) {
@@ -339,7 +344,7 @@ public final class Applier<R> implements Worker {
         lastTerm = entry.term();
         trigger.applied(entry);
         failReplaced();
-        if (lastIndex - appliedIndex >= BATCH_ENTRIES || requests.isDeliveryDue()) {
+        if (lastIndex - appliedIndex >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES || requests.isDeliveryDue()) {
             endBatch();
         }
     }

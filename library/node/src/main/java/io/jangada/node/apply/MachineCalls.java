@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 final class MachineCalls<R> {
-    private static final int BATCH_BYTES = 4 << 20;
-
     private final StateMachine<R> stateMachine;
 
     /** The same state machine if it applies batches, otherwise null. */
@@ -33,7 +31,6 @@ final class MachineCalls<R> {
     private final WaitingRequests<R> requests;
     private final StateRestorer restorer;
     private final List<Entry> held = new ArrayList<>();
-    private long heldBytes;
     private @Nullable String failedCall;
 
     MachineCalls(StateMachine<R> stateMachine, UserCalls calls, WaitingRequests<R> requests, StateRestorer restorer) {
@@ -56,7 +53,7 @@ final class MachineCalls<R> {
 
     /** Returns whether commands wait for the rest of their batch. */
     boolean holdsCommands() {
-        return heldBytes > 0;
+        return !held.isEmpty();
     }
 
     /** Applies an entry, now or until {@link #endBatch} returns. */
@@ -74,10 +71,6 @@ final class MachineCalls<R> {
             requests.applied(entry, applyCommand(entry));
         } else {
             held.add(entry);
-            heldBytes += entry.weight();
-            if (heldBytes >= BATCH_BYTES) {
-                applyHeld();
-            }
         }
     }
 
@@ -100,7 +93,6 @@ final class MachineCalls<R> {
         }
         List<Entry> commands = List.copyOf(held);
         held.clear();
-        heldBytes = 0;
         int next = 0;
         for (R result : applyAll(batching, commands)) {
             Entry command = commands.get(next++);

@@ -6,6 +6,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
+import io.jangada.core.config.Limits;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
@@ -40,6 +41,7 @@ public final class EffectExecutor<R> {
     private final OpenRequests<R> requests;
     private final DeferredMessages deferred;
     private final CommandStages stages;
+    private final long maxQueuedBytes;
 
     /** The applied index of the core at the start. The applier reaches it without this class. */
     private final long startIndex;
@@ -56,7 +58,8 @@ public final class EffectExecutor<R> {
             Applier<R> applier,
             BackgroundWorker background,
             OpenRequests<R> requests,
-            Meters meters) {
+            Meters meters,
+            Limits limits) {
         this.group = group;
         this.raft = raft;
         this.transport = transport;
@@ -65,6 +68,7 @@ public final class EffectExecutor<R> {
         this.background = background;
         this.requests = requests;
         this.stages = new CommandStages(meters);
+        this.maxQueuedBytes = Math.max(APPLY_BYTES, limits.maxTailBytes());
         this.deferred = new DeferredMessages(this::transmit);
         this.startIndex = raft.status().commitIndex();
         this.passedToApplier = startIndex;
@@ -211,7 +215,7 @@ public final class EffectExecutor<R> {
         stages.committed(proposals);
         // If the state machine lags far behind, it reads the entries from the disk, so that they do not fill the
         // memory.
-        boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || applier.isMemoryShort();
+        boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || applier.isMemoryShort(maxQueuedBytes);
         List<Entry> entries = lagging ? List.of() : raft.entries(passedToApplier + 1, toIndex, APPLY_BYTES);
         applier.commit(toIndex, entries, proposals);
         raft.entriesTaken(toIndex);

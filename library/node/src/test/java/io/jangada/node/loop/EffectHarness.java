@@ -77,7 +77,15 @@ public final class EffectHarness {
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
         executor = new EffectExecutor<>(
-                config.group(), raft, ports.transport(), journal, applier, background, requests, meters);
+                config.group(),
+                raft,
+                ports.transport(),
+                journal,
+                applier,
+                background,
+                requests,
+                meters,
+                config.raft().limits());
     }
 
     private Transport transport() {
