@@ -1,5 +1,6 @@
 package io.jangada.storage.disk;
 
+import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -253,8 +254,8 @@ public final class RealDisk implements Disk {
         return isSplit() && SegmentFolder.contains(name) ? segments.resolve(name) : path;
     }
 
-    /** Returns an exception whose message contains the path, which the platform often omits. */
+    /** Returns an exception whose message contains the path, which the platform often omits, and a remedy. */
     static IOException failure(String what, Path path, IOException cause) {
-        return new IOException("cannot " + what + " " + path + ": " + cause, cause);
+        return new IOException(FileErrors.explained("cannot " + what + " " + path + ": " + cause, cause), cause);
     }
 }

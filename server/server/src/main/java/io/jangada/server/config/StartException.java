@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.api.internal.FileErrors;
 import java.util.List;
 
 /** Thrown if the server cannot start. The message says why and what to do. */
@@ -12,9 +13,10 @@ public final class StartException extends RuntimeException {
         this(List.of(message));
     }
 
+    /** Creates an exception whose message ends with the remedy if the cause is a failed file operation. */
     public StartException(String message, Throwable cause) {
-        super(message, cause);
-        this.lines = new String[] {message};
+        super(FileErrors.explained(message, cause), cause);
+        this.lines = new String[] {String.valueOf(getMessage())};
     }
 
     /** Creates an exception whose message has several lines. */
@@ -36,8 +38,7 @@ public final class StartException extends RuntimeException {
     private static String reason(Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
             return "Java has too little memory or too few threads (" + failure.getMessage()
-                    + "). Raise the limits of this user or container, or set a larger heap in JANGADA_JAVA_OPTS, such"
-                    + " as -Xmx2g";
+                    + "). Raise the limits of this user or container, or JANGADA_MEMORY";
         }
         if (failure instanceof LinkageError) {
             Throwable cause = failure.getCause();

@@ -90,7 +90,7 @@ final class FolderRefusalTest {
     void aReadOnlyFolder() {
         try (Mount mount = Mount.readOnly(data)) {
             assertThat(refusal("n1"))
-                    .contains(mount.folder().toString(), "--data-dir", "Read-only file system", "may write to");
+                    .contains(mount.folder().toString(), "--data-dir", "Read-only file system", "Mount it for writing");
         }
     }
 

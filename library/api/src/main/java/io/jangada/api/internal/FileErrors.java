@@ -1,0 +1,83 @@
+package io.jangada.api.internal;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Names the cause and the remedy of a failed file operation. Java's message is often only the path. */
+public final class FileErrors {
+    private static final String NO_FOLDER = "A part of the path is a file, not a folder. Correct the path";
+    private static final String FULL = "The disk is full. Free some space, or use a larger disk";
+
+    /** By the texts of the system, which native libraries pass on too. */
+    private static final Map<String, String> REMEDIES = Map.of(
+            "No space left on device", FULL,
+            "Disk quota exceeded", FULL,
+            "Read-only file system", "Mount it for writing; under systemd, add the folder to ReadWritePaths",
+            "Too many open files", "Raise the limit of open files (ulimit -n, or LimitNOFILE under systemd)",
+            "Not a directory", NO_FOLDER,
+            "Is a directory", "Name a file instead of the folder",
+            "Input/output error", "Check the disk and the log of the kernel");
+
+    private FileErrors() {}
+
+    /** Returns the message, followed by the remedy for the failure or one of its causes if it lacks that. */
+    public static String explained(String message, Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String remedy = remedyOf(cause);
+            if (!remedy.isEmpty()) {
+                return message.contains(remedy) ? message : message.replaceFirst("\\.$", "") + ". " + remedy;
+            }
+        }
+        return message;
+    }
+
+    private static String remedyOf(Throwable failure) {
+        if (failure instanceof AccessDeniedException denied && denied.getFile() != null) {
+            return denied(denied.getFile());
+        }
+        if (failure instanceof NoSuchFileException) {
+            return "The file or its folder does not exist. Correct the path, or create it";
+        }
+        if (failure instanceof NotDirectoryException
+                || (failure instanceof FileAlreadyExistsException exists && isNoFolder(exists))) {
+            return NO_FOLDER;
+        }
+        String text = String.valueOf(failure.getMessage());
+        return REMEDIES.entrySet().stream()
+                .filter(known -> text.contains(known.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static boolean isNoFolder(FileSystemException failure) {
+        return failure.getFile() != null && !Files.isDirectory(Path.of(failure.getFile()));
+    }
+
+    /** Names the file, or else the innermost folder of its path that this user can see. */
+    private static String denied(String file) {
+        String user = System.getProperty("user.name");
+        try {
+            Path seen = Path.of(file).toAbsolutePath();
+            while (!Files.exists(seen) && seen.getParent() != null) {
+                seen = seen.getParent();
+            }
+            String owner = Files.getOwner(seen).getName();
+            return "The user " + user + " lacks the permission for " + seen
+                    + (owner.equals(user)
+                            ? ". Allow it with chmod u+rwX"
+                            : ", which belongs to " + owner + ". Run the command as that user, or choose another path,"
+                                    + " or give this user the permission (chown, chmod)");
+        } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
+            return "The user " + user + " lacks the permission. Change the owner or the permissions (chown, chmod)";
+        }
+    }
+}
