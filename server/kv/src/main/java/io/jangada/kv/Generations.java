@@ -4,6 +4,8 @@ import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.mvcc.Conversion;
 import io.jangada.kv.mvcc.DiskPressure;
+import io.jangada.kv.mvcc.IndexMemory;
+import io.jangada.kv.mvcc.IndexRoom;
 import io.jangada.kv.mvcc.PhysicalCompaction;
 import io.jangada.kv.mvcc.View;
 import io.jangada.kv.mvcc.Views;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Generations {
     private final StoreThreads threads;
+    private final IndexMemory memory;
     private final DiskPressure diskPressure;
     private final WatchGrace grace;
     private final CompletableFuture<EngineException> damage = new CompletableFuture<>();
@@ -29,22 +32,23 @@ final class Generations {
 
     /** Creates the engine that replaces an old one. */
     interface Replacement {
-        Engine of(Engine old) throws IOException;
+        Engine of(Engine old, IndexRoom room) throws IOException;
     }
 
-    Generations(Engine engine, StoreThreads threads, DiskPressure diskPressure, WatchGrace grace) {
+    Generations(Engine engine, StoreThreads threads, IndexMemory memory, DiskPressure diskPressure, WatchGrace grace) {
+        this.memory = memory;
         this.threads = threads;
         this.diskPressure = diskPressure;
         this.grace = grace;
-        this.current = open(engine);
+        this.current = open(engine, new IndexRoom(memory));
     }
 
     /** Takes over an engine, and converts it if necessary. If that fails, the engine is closed. */
-    Generation open(Engine engine) {
+    Generation open(Engine engine, IndexRoom room) {
         Engine converted = engine;
         try {
-            converted = Conversion.ifNeeded(engine);
-            Views views = new Views(converted, damage::complete);
+            converted = Conversion.ifNeeded(engine, room);
+            Views views = new Views(converted, room, damage::complete);
             if (views.usesFiles()) {
                 format.useFiles();
             }
@@ -68,6 +72,10 @@ final class Generations {
         try (View view = acquire()) {
             return views.indexBytes(view);
         }
+    }
+
+    IndexMemory memory() {
+        return memory;
     }
 
     Generation current() {

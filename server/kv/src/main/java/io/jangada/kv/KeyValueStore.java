@@ -24,6 +24,7 @@ import io.jangada.kv.model.RangeScan;
 import io.jangada.kv.model.TxnRequest;
 import io.jangada.kv.mvcc.DeletionSize;
 import io.jangada.kv.mvcc.DiskPressure;
+import io.jangada.kv.mvcc.IndexMemory;
 import io.jangada.kv.mvcc.LeaseTable;
 import io.jangada.kv.mvcc.Meta;
 import io.jangada.kv.mvcc.RangeRead;
@@ -62,9 +63,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class KeyValueStore implements StateMachine<KvResponse>, AutoCloseable {
-    /** The heap of a lease or an alarm. */
-    private static final long ENTRY_BYTES = 192;
-
     private final DiskPressure diskPressure = new DiskPressure();
     private final Generations generations;
     private final DeferredResponses responses;
@@ -73,13 +71,17 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     private final SmallTables tables = new SmallTables();
     private final StoreWriter writer;
 
-    private KeyValueStore(Engine engine, StoreThreads threads, LongSupplier nanoClock) {
+    private KeyValueStore(Engine engine, StoreThreads threads, LongSupplier nanoClock, IndexMemory memory) {
         this.generations = new Generations(
-                engine, threads, diskPressure, new WatchGrace(() -> watches().skipToNextEvents(), nanoClock));
+                engine,
+                threads,
+                memory,
+                diskPressure,
+                new WatchGrace(() -> watches().skipToNextEvents(), nanoClock));
         this.responses = new DeferredResponses(generations);
         this.leases = new LeaseTimes(nanoClock);
         this.watches = Watches.ofStore(generations::tryAcquire, threads.watches());
-        this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads.stop());
+        this.writer = new StoreWriter(generations, responses, tables, leases, watches, threads);
     }
 
     /**
@@ -118,8 +120,12 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     }
 
     static KeyValueStore open(Engine engine, StoreThreads threads, LongSupplier nanoClock) {
+        return open(engine, threads, nanoClock, IndexMemory.ofThisProcess());
+    }
+
+    static KeyValueStore open(Engine engine, StoreThreads threads, LongSupplier nanoClock, IndexMemory memory) {
         try {
-            return new KeyValueStore(engine, threads, nanoClock);
+            return new KeyValueStore(engine, threads, nanoClock, memory);
         } catch (Throwable e) {
             threads.stop().run();
             engine.close();
@@ -151,6 +157,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
             KvRequest request = KvCommands.decode(command).content();
             try (View view = generations.acquire()) {
                 return !TxnRequests.puts(request)
+                        && view.hasIndex()
                         && DeletionSize.fits(request, view.index(), generations.ask(Engine::usableBytes));
             }
         } catch (IllegalArgumentException e) {
@@ -195,11 +202,12 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /**
      * Replaces the whole state by the stream that {@link #snapshot} of some node wrote. A new database is filled and
      * then replaces the old one in one atomic step. Reads in progress finish on the old state; later reads see the new
-     * one.
+     * one. If the heap is too small for both indexes, reads throw {@link IllegalStateException} meanwhile.
      */
     @Override
     public void restore(long index, long term, InputStream state) throws IOException {
-        writer.replace(index, term, old -> old.replaceBy(fresh -> StateReader.read(state, index, term, fresh)));
+        writer.replace(
+                index, term, (old, room) -> old.replaceBy(fresh -> StateReader.read(state, index, term, fresh, room)));
     }
 
     /**
@@ -208,7 +216,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      */
     @Override
     public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
-        writer.replace(index, term, old -> old.replaceBy(files, fresh -> Meta.setApplied(fresh, index, term)));
+        writer.replace(index, term, (old, room) -> old.replaceBy(files, fresh -> Meta.setApplied(fresh, index, term)));
     }
 
     /**
@@ -266,7 +274,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     /** Returns the number of keys, in constant time. Thread-safe. */
     public long keyCount() {
         try (View view = generations.acquire()) {
-            return view.index().count(KeyRange.ALL, Moment.NOW);
+            return view.hasIndex() ? view.index().count(KeyRange.ALL, Moment.NOW) : 0;
         }
     }
 
@@ -289,9 +297,7 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
 
     /** Returns the oldest revision that can be read; −1 before the first compaction. */
     public long compactRevision() {
-        try (View view = generations.acquire()) {
-            return view.meta().compactRevision();
-        }
+        return writer.compactRevision();
     }
 
     /** Completes when this node's engine has removed all data that a compaction at this revision releases. */
@@ -320,7 +326,8 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
      * Returns the disk space of deleted data to the file system, like etcd's defragmentation. Reads and writes
      * continue. Versions that no compaction has released stay.
      *
-     * @return whether this succeeded; if not, the disk has too little free space, and the store tries again later
+     * @return whether this succeeded; if not, the disk has too little free space or a long read keeps the data, and the
+     *     store tries again later
      */
     public CompletableFuture<Boolean> reclaimSpace() {
         return generations.current().compaction().reclaimSpace();
@@ -388,12 +395,20 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
     }
 
     /**
-     * Returns the heap that the keys with their versions, the leases, alarms, users and roles take. Deletions do not
-     * raise it, and a compaction lowers it. Stop proposing additions when it reaches {@link #maxIndexBytes}.
-     * Thread-safe.
+     * Returns the heap that the keys with their versions, the leases, alarms, users and roles take. Each key counts
+     * with its deletion, so only a compaction lowers it, and no deletion raises it. Stop proposing additions when it
+     * reaches {@link #maxIndexBytes}. Thread-safe.
      */
     public long indexBytes() {
-        return generations.indexBytes() + auth().heapBytes() + ENTRY_BYTES * (leases.count() + alarms().size());
+        return writer.indexBytes();
+    }
+
+    /**
+     * Returns the heap that the deletions at the compact revision take in addition to {@link #indexBytes}. Watches can
+     * still get them, until the next compaction. Thread-safe.
+     */
+    public long keptDeletionBytes() {
+        return generations.current().views().keptBytes();
     }
 
     /** Runs an action on the thread of the first read that finds damaged data, or at once if one has. */
@@ -401,9 +416,9 @@ public final class KeyValueStore implements StateMachine<KvResponse>, AutoClosea
         generations.whenDamaged(action);
     }
 
-    /** Returns a third of the heap. The rest is for requests, deletions, and the second index during a restore. */
+    /** Returns 45 % of the heap above 16 MiB. The rest is for requests and the log. */
     public static long maxIndexBytes() {
-        return Runtime.getRuntime().maxMemory() / 3;
+        return IndexMemory.ofThisProcess().limitBytes();
     }
 
     /** Returns a hash of the applied state, which is equal on all nodes. Reads all data. Thread-safe. */

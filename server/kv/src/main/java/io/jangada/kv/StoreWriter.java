@@ -2,33 +2,45 @@ package io.jangada.kv;
 
 import io.jangada.api.StateSnapshot;
 import io.jangada.core.model.LogPosition;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.lease.LeaseTimes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.mvcc.ApplyBatch;
+import io.jangada.kv.mvcc.IndexMemory;
+import io.jangada.kv.mvcc.IndexRoom;
 import io.jangada.kv.mvcc.LeaseTable;
 import io.jangada.kv.mvcc.View;
 import io.jangada.kv.watch.Watches;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes the state of a {@link KeyValueStore}, whose methods describe the contracts. One thread at a time does that.
  */
 final class StoreWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreWriter.class);
+
     private final Generations generations;
     private final DeferredResponses responses;
     private final SmallTables tables;
     private final LeaseTimes leases;
     private final Watches watches;
-    private final Runnable stopExecutor;
+    private final StoreThreads threads;
     private final StateMarks marks = new StateMarks();
     final AppliedCounts counts = new AppliedCounts();
     /** The last applied entry. Its term is 0 while a store of an older program version provides only a lower bound. */
     private volatile LogPosition applied;
 
     private @Nullable ApplyBatch batch;
+
+    /** True if the last batch has a command that adds to the index. */
+    private boolean hasAdded;
+
     private boolean failed;
     private boolean restoreFailed;
     private boolean closed;
@@ -39,13 +51,13 @@ final class StoreWriter {
             SmallTables tables,
             LeaseTimes leases,
             Watches watches,
-            Runnable stopExecutor) {
+            StoreThreads threads) {
         this.generations = generations;
         this.responses = responses;
         this.tables = tables;
         this.leases = leases;
         this.watches = watches;
-        this.stopExecutor = stopExecutor;
+        this.threads = threads;
         tables.reset(generations.current().engine());
         try (View view = generations.acquire()) {
             applied = new LogPosition(view.meta().appliedIndex(), view.meta().knownTerm());
@@ -62,12 +74,14 @@ final class StoreWriter {
         return marks.newest();
     }
 
-    private void startCompaction() {
-        long compactRevision;
+    long compactRevision() {
         try (View view = generations.acquire()) {
-            compactRevision = view.meta().compactRevision();
+            return view.meta().compactRevision();
         }
-        generations.current().compaction().removeBefore(compactRevision);
+    }
+
+    private void startCompaction() {
+        generations.current().compaction().removeBefore(compactRevision());
     }
 
     /** Continues with the state in the current engine. */
@@ -89,6 +103,7 @@ final class StoreWriter {
         failed = true;
         KvRequest request = KvCommands.decodeEntry(index, term, command);
         KvResponse response = responses.apply(openBatch(), index, term, request);
+        hasAdded = hasAdded || TxnRequests.puts(request.content());
         marks.applied(index, response.revision(), request);
         counts.count(request, response);
         failed = false;
@@ -97,9 +112,40 @@ final class StoreWriter {
 
     private ApplyBatch openBatch() {
         if (batch == null) {
+            if (hasAdded && heapBytes() > generations.memory().limitBytes()) {
+                makeRoom();
+            }
+            hasAdded = false;
             batch = new ApplyBatch(generations.acquire(), tables.auth(), tables.alarms());
         }
         return batch;
+    }
+
+    long indexBytes() {
+        return generations.indexBytes()
+                + IndexMemory.ofTables((long) leases.count() + tables.alarms().size(), tables.auth());
+    }
+
+    private long heapBytes() {
+        return indexBytes() + generations.current().views().keptBytes();
+    }
+
+    /**
+     * Waits for the compaction. The member that accepted the next commands had finished it, but a member that catches
+     * up applies faster than it compacts.
+     */
+    private void makeRoom() {
+        Generation current = generations.current();
+        if (threads.inBackground()) {
+            current.compaction().removedBefore(compactRevision()).join();
+        }
+        current.views().freeRemoved();
+        if (heapBytes() > generations.memory().ceilingBytes()) {
+            throw new EngineException("the keys and versions that the other members have accepted need more than "
+                    + (heapBytes() >> 20) + " MiB of memory, which is too much for a heap of "
+                    + (generations.memory().heapBytes() >> 20)
+                    + " MiB. Start this server with the JANGADA_MEMORY of the other members");
+        }
     }
 
     synchronized void batchApplied(long index, long term) {
@@ -148,9 +194,15 @@ final class StoreWriter {
         failed = restoreFailed = true;
         Generation old = generations.current();
         old.compaction().stop();
+        old.views().freeRemoved();
         // A watch that has missed nothing in the old state must not end because the new one is compacted.
         watches.skipToNextEvents();
-        Generation fresh = generations.open(replacement.of(old.engine()));
+        IndexRoom room = new IndexRoom(generations.memory(), heapBytes(), () -> {
+            LOG.info("the snapshot does not fit next to the current index; reads fail until it is restored");
+            old.views().releaseIndex();
+            leases.reset(List.of());
+        });
+        Generation fresh = generations.open(replacement.of(old.engine(), room), room);
         tables.reset(fresh.engine());
         generations.replace(fresh);
         applied = new LogPosition(index, term);
@@ -193,7 +245,7 @@ final class StoreWriter {
         dropBatch();
         try {
             generations.current().compaction().stop();
-            stopExecutor.run();
+            threads.stop().run();
             if (!failed) {
                 persist();
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.MemoryEngine;
+import io.jangada.kv.mvcc.IndexMemory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +36,10 @@ class IndexBytesTest {
                             .as("seed %d, entry %d", seed, index)
                             .containsOnly(steady.indexBytes());
                 }
+                long[] ofStream = {0};
+                StateSummary.read(
+                        streamOf(steady), (key, value) -> ofStream[0] += IndexMemory.ofRecord(key, value, -1));
+                assertThat(ofStream[0]).as("seed %d", seed).isEqualTo(steady.indexBytes() + steady.keptDeletionBytes());
                 assertThat(new long[] {restarted.stateHash(), restored.stateHash()})
                         .as("seed %d", seed)
                         .containsOnly(steady.stateHash());

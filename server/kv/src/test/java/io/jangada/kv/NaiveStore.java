@@ -333,6 +333,16 @@ final class NaiveStore {
             kvs.removeIf(kv -> range.maxModRevision() != 0 && kv.modRevision() > range.maxModRevision());
             kvs.removeIf(kv -> range.minCreateRevision() != 0 && kv.createRevision() < range.minCreateRevision());
             kvs.removeIf(kv -> range.maxCreateRevision() != 0 && kv.createRevision() > range.maxCreateRevision());
+            long filters = range.minModRevision()
+                    | range.maxModRevision()
+                    | range.minCreateRevision()
+                    | range.maxCreateRevision();
+            if (range.sortOrder() == SortOrder.NONE
+                    && filters == 0
+                    && range.limit() > 0
+                    && range.limit() < kvs.size()) {
+                kvs.subList((int) range.limit() + 1, kvs.size()).clear();
+            }
             sort(kvs, range);
             boolean more = range.limit() > 0 && kvs.size() > range.limit();
             List<KeyValue> shown = new ArrayList<>(more ? kvs.subList(0, (int) range.limit()) : kvs);

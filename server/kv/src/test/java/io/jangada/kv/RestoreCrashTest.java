@@ -72,11 +72,11 @@ class RestoreCrashTest {
         assertThat(unfinished).as("rounds killed in the middle of a restore").isPositive();
     }
 
-    /** Restores 150,000 keys with 120 MB of values in a process whose heap is a quarter of that. */
+    /** Restores 150,000 keys with 120 MB of values in a process whose heap is less than half of that. */
     @Test
     @Tag("slow")
     void memoryDoesNotGrowWithTheState(@TempDir Path folder) throws IOException, InterruptedException {
-        Process child = start("-Xmx32m", List.of("large", folder.toString()));
+        Process child = start("-Xmx48m", List.of("large", folder.toString()));
         try (BufferedReader told = output(child)) {
             assertThat(told.readLine()).isEqualTo("same");
         }

@@ -61,9 +61,7 @@ final class WatchModel {
         String name = "seed " + seed + ", " + description + ", next " + next;
         WatchBatch batch = watch.poll(maxBytes);
         if (batch.compactRevision() != 0) {
-            // The versions that the events of the compact revision have replaced are removed too.
-            long last = oracle.compacted() + (previous ? 1 : 0);
-            assertThat(batch.compactRevision()).as(name).isBetween(oracle.compacted(), last);
+            assertThat(batch.compactRevision()).as(name).isEqualTo(oracle.compacted());
             assertThat(next).as(name).isLessThan(batch.compactRevision());
             assertThat(batch.events()).isEmpty();
             assertThat(watch.poll(maxBytes).events()).isEmpty();
@@ -114,8 +112,10 @@ final class WatchModel {
     }
 
     private void compare(String name, WatchEvent actual, WatchEvent expected) {
+        // A compaction removes the versions that the events of its revision have replaced.
+        boolean removed = actual.prevKv() == null && actual.kv().modRevision() <= oracle.compacted();
         assertThat(actual)
                 .as(name)
-                .isEqualTo(previous ? expected : new WatchEvent(expected.deletion(), expected.kv(), null));
+                .isEqualTo(previous && !removed ? expected : new WatchEvent(expected.deletion(), expected.kv(), null));
     }
 }

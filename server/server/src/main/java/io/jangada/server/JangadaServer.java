@@ -22,6 +22,7 @@ import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.DivergenceCheck;
 import io.jangada.server.cluster.FormatUpgrade;
 import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.cluster.LeaseExpiry;
 import io.jangada.server.cluster.MemberAddress;
@@ -194,7 +195,7 @@ public final class JangadaServer implements AutoCloseable {
                 List.of(config.advertisePeerUrl()),
                 clientUrls,
                 ClusterFeatures.OWN_LEVEL,
-                KeyValueStore.maxIndexBytes());
+                IndexQuota.announcement());
         MemberAnnouncement description = new MemberAnnouncement(
                 clusterView, backend.membership(), port.timer(), described, new MovedMembers(config));
         AlarmUpkeep alarms = new AlarmUpkeep(backend, port.timer(), reclaimer::setQuotaExceeded, port::endStreams);
@@ -283,9 +284,11 @@ public final class JangadaServer implements AutoCloseable {
         if (neededBytes > budget.limitBytes()) {
             LOG.warn(
                     "requests of --max-request-bytes may be rejected: they need {} MiB of memory for clients, but there"
-                            + " are {} MiB. Raise the heap and the direct memory with JANGADA_JAVA_OPTS",
+                            + " are {} MiB. Set JANGADA_MEMORY={}m",
                     neededBytes >> 20,
-                    budget.limitBytes() >> 20);
+                    budget.limitBytes() >> 20,
+                    // The budget is a third of the heap, which is half of the memory above 128 MiB.
+                    128 * (2 + ((7 * neededBytes) >> 27)));
         }
     }
 
@@ -342,7 +345,8 @@ public final class JangadaServer implements AutoCloseable {
                 config.limits(),
                 budget,
                 config.timing(),
-                data.restoredAt());
+                data.restoredAt(),
+                config.storage().retained());
     }
 
     private Tokens tokens() {

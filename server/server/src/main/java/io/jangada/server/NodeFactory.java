@@ -112,9 +112,10 @@ record NodeFactory(
      */
     private static Limits limitsForHeap() {
         Limits usual = Limits.DEFAULT;
+        long share = Runtime.getRuntime().maxMemory() / 30;
         return usual.withMaxCommandBytes(ServerLimits.MAX_REQUEST_BYTES)
-                .withMaxTailBytes(
-                        Math.min(usual.maxTailBytes(), Runtime.getRuntime().maxMemory() / 15));
+                .withMaxInflightBytes(Math.min(usual.maxInflightBytes(), share))
+                .withMaxTailBytes(Math.min(usual.maxTailBytes(), share));
     }
 
     /** Returns how this member connects to others; null without TLS. */

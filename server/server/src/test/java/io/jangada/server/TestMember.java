@@ -67,7 +67,8 @@ public final class TestMember implements AutoCloseable {
                         BackupSettings.DEFAULT),
                 budget,
                 Timing.DEFAULT,
-                Instant.EPOCH);
+                Instant.EPOCH,
+                2);
     }
 
     /** Sets the voters of the cluster; its identity is 0 if there may be older members. */

@@ -11,10 +11,17 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread changes the newest {@linkplain #copy copy}. Once it stops, any number of threads may read that copy.
  */
 public final class Index {
-    /** The memory of a row, with its reference in the log. */
-    private static final int ROW_BYTES = 68;
+    /** The memory of a version, with its reference in the log. */
+    public static final int VERSION_BYTES = 68;
+
     /** The memory of a key in the trees, without its own bytes. */
     private static final int KEY_BYTES = 32;
+
+    /** The memory of a deletion, with its reference in the log and the copies that its batch needs. */
+    private static final int DELETION_BYTES = 48;
+
+    /** A longer key counts twice, because the collector G1 can leave as much space unused next to a large array. */
+    private static final int LONG_KEY_BYTES = 64 << 10;
 
     private static final byte[] FIRST_KEY = {};
 
@@ -98,38 +105,39 @@ public final class Index {
             leased.put(row);
         }
         log.append(row);
-        if (!row.isDeletion()) {
-            addedBytes += row.replaced() == null ? bytesOfKey(row.keyBytes().length) : ROW_BYTES;
-        }
+        addedBytes += bytesOf(row, row.replaced() == null);
     }
 
     /**
-     * Returns the memory of all versions that were ever added. Deletions do not count, so that a full store accepts
-     * them: there is at most one for each version.
+     * Returns the memory of all rows that were ever added. A key counts with its deletion from the start, so a full
+     * store can delete all keys.
      */
     public long addedBytes() {
         return addedBytes;
     }
 
-    /** Returns the part of {@link #addedBytes} that is freed with the version which this event has replaced. */
-    public static long bytesOfReplaced(Row row) {
-        return row.isDeletion() ? bytesOfKey(row.keyBytes().length) : ROW_BYTES;
+    /** Returns what a row adds. It is the first of its key if the index has no version that it replaces. */
+    public static long bytesOf(Row row, boolean first) {
+        return (first ? bytesOfKey(row.keyBytes().length) : 0) + (row.isDeletion() ? 0 : VERSION_BYTES);
     }
 
-    /** Returns the memory of a key with one version. */
-    public static long bytesOfKey(int keyLength) {
-        return ROW_BYTES + KEY_BYTES + (long) keyLength;
+    /** Returns the memory of a key and its deletion, without versions. */
+    public static long bytesOfKey(int length) {
+        return KEY_BYTES + DELETION_BYTES + (length > LONG_KEY_BYTES ? 2L : 1L) * length;
     }
 
-    /** Removes up to {@code maxRows} events before a revision from the log, and the keys that they have deleted. */
-    public void removeBefore(long revision, long maxRows) {
+    /** Removes events before a revision from the log, and the keys that they have deleted, until this much is free. */
+    public void removeBefore(long revision, long enoughBytes) {
         long position = log.start();
-        long end = Math.min(log.end(), position + maxRows);
-        for (; position < end && log.get(position).mod() < revision; position++) {
+        for (long freed = 0; freed < enoughBytes && position < log.end(); position++) {
             Row row = log.get(position);
+            if (row.mod() >= revision) {
+                break;
+            }
             if (row.isDeletion() && keys.get(row.keyBytes()) == row) {
                 keys.remove(row);
             }
+            freed += (row.replaces() ? VERSION_BYTES : 1) + (row.isDeletion() ? bytesOfKey(row.keyBytes().length) : 0);
         }
         log.removeBefore(position);
     }

@@ -9,20 +9,15 @@ import org.jspecify.annotations.Nullable;
  * One event: a version of a key without its value, or the deletion of a key. It links to the previous event of its key.
  *
  * <p>After a row is added to an {@link Index}, only a compaction changes it: it removes that link when no reader can
- * follow it. The fields take 64 bytes, which is most of the memory of a store.
+ * follow it. A deletion takes 32 bytes and a version 64, which is most of the memory of a store.
  */
-public final class Row {
+public sealed class Row {
     /** The order in which events happen. */
     public static final Comparator<Row> IN_TIME =
             Comparator.comparingLong(Row::mod).thenComparingInt(Row::sub);
 
     private final long mod;
     private final int sub;
-    private final long create;
-    private final long version;
-    private final long lease;
-    private final int valueBytes;
-    private final int slot;
     private byte[] key;
     private @Nullable Row previous;
 
@@ -35,20 +30,37 @@ public final class Row {
      */
     public record Place(long revision, int sub, int slot) {}
 
-    /** Creates a version. Do not modify the key after this call. */
-    public Row(byte[] key, Place place, long create, long version, long lease, int valueBytes) {
+    private Row(byte[] key, long mod, int sub) {
         this.key = key;
-        this.mod = place.revision();
-        this.sub = place.sub();
-        this.slot = place.slot();
-        this.create = create;
-        this.version = version;
-        this.lease = lease;
-        this.valueBytes = valueBytes;
+        this.mod = mod;
+        this.sub = sub;
+    }
+
+    /** Returns a version. Do not modify the key after this call. */
+    public static Row version(byte[] key, Place place, long create, long version, long lease, int valueBytes) {
+        return new Put(key, place, create, version, lease, valueBytes);
     }
 
     public static Row deletion(byte[] key, long revision, int sub) {
-        return new Row(key, new Place(revision, sub, 0), 0, 0, 0, 0);
+        return new Row(key, revision, sub);
+    }
+
+    /** A row with the fields that a deletion does not need. */
+    private static final class Put extends Row {
+        private final long create;
+        private final long version;
+        private final long lease;
+        private final int valueBytes;
+        private final int slot;
+
+        Put(byte[] key, Place place, long create, long version, long lease, int valueBytes) {
+            super(key, place.revision(), place.sub());
+            this.slot = place.slot();
+            this.create = create;
+            this.version = version;
+            this.lease = lease;
+            this.valueBytes = valueBytes;
+        }
     }
 
     public Bytes key() {
@@ -69,37 +81,37 @@ public final class Row {
     }
 
     public int slot() {
-        return slot;
+        return this instanceof Put put ? put.slot : 0;
     }
 
     public long create() {
-        return create;
+        return this instanceof Put put ? put.create : 0;
     }
 
     public long version() {
-        return version;
+        return this instanceof Put put ? put.version : 0;
     }
 
     public long lease() {
-        return lease;
+        return this instanceof Put put ? put.lease : 0;
     }
 
     public int valueBytes() {
-        return valueBytes;
+        return this instanceof Put put ? put.valueBytes : 0;
     }
 
     /** Returns the size of key and value. */
     public long sizeBytes() {
-        return (long) key.length + valueBytes;
+        return (long) key.length + valueBytes();
     }
 
     public boolean isDeletion() {
-        return version == 0;
+        return version() == 0;
     }
 
     /** Returns whether the key existed before this event. */
     public boolean replaces() {
-        return version != 1;
+        return version() != 1;
     }
 
     /** Returns the version that this event replaced or deleted; null if there was none, or if it was compacted. */
@@ -124,7 +136,7 @@ public final class Row {
 
     /** Returns the last revision up to this event that created or deleted the key. */
     long lastFlip() {
-        return isDeletion() ? mod : create;
+        return isDeletion() ? mod : create();
     }
 
     void follow(Row row) {
@@ -139,6 +151,6 @@ public final class Row {
 
     /** Returns this version with its value. */
     public KeyValue with(Bytes value) {
-        return new KeyValue(key(), create, mod, version, value, lease);
+        return new KeyValue(key(), create(), mod, version(), value, lease());
     }
 }

@@ -2,7 +2,8 @@ package io.jangada.kv.model;
 
 /**
  * Reads a range of keys, or the single key if {@code rangeEnd} is empty. A {@code revision} above 0 reads the state at
- * that revision, otherwise the current one. Filters, sort order and limit are applied in this order.
+ * that revision, otherwise the current one. Filters, sort order and limit are applied in this order. As in etcd, a sort
+ * target without an order and without filters applies only to the first {@code limit + 1} keys.
  */
 public record RangeRequest(
         Bytes key,

@@ -45,7 +45,7 @@ final class Changes {
         }
         long revision = before + 1;
         int sub = nextSub();
-        Row row = new Row(
+        Row row = Row.version(
                 request.key().array(),
                 new Row.Place(revision, sub, sub),
                 old == null ? revision : old.create(),

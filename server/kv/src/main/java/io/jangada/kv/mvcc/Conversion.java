@@ -5,8 +5,6 @@ import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.engine.Snapshot;
-import io.jangada.kv.index.Index;
-import io.jangada.kv.model.Bytes;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -26,9 +24,11 @@ public final class Conversion {
 
     private final Engine old;
     private final Meta meta;
+    private final IndexRoom room;
     private long records;
 
-    private Conversion(Engine old, Meta meta) {
+    private Conversion(Engine old, Meta meta, IndexRoom room) {
+        this.room = room;
         this.old = old;
         this.meta = meta;
     }
@@ -38,7 +38,7 @@ public final class Conversion {
      *
      * @throws EngineException if that fails, also for lack of disk space or memory; the old engine is then unchanged
      */
-    public static Engine ifNeeded(Engine engine) {
+    public static Engine ifNeeded(Engine engine, IndexRoom room) {
         Meta meta = Meta.load(engine);
         Engine fresh;
         try (Snapshot state = engine.snapshot()) {
@@ -46,7 +46,7 @@ public final class Conversion {
             if (format == Meta.FORMAT) {
                 return engine;
             }
-            Conversion conversion = new Conversion(engine, meta);
+            Conversion conversion = new Conversion(engine, meta, room);
             conversion.requireSpace(state);
             fresh = engine.replaceBy(target -> conversion.copy(state, target, format));
         } catch (IOException e) {
@@ -69,25 +69,16 @@ public final class Conversion {
         long heapBytes = 0;
         long rawBytes = 0;
         long rows = 0;
-        Bytes last = Bytes.EMPTY;
         try (Cursor all = data(state)) {
             while (all.next()) {
                 records++;
                 byte[] record = RecordKeys.withoutPeriod(all.key());
                 rawBytes += record.length + all.value().length;
-                if (record[0] == RecordKeys.CURRENT || record[0] == RecordKeys.HISTORY) {
-                    Bytes key = record[0] == RecordKeys.CURRENT
-                            ? RecordKeys.nameOf(record)
-                            : RecordKeys.keyOfHistory(record);
-                    boolean counted = key.equals(last)
-                            || (record[0] == RecordKeys.HISTORY && state.get(RecordKeys.current(key)) != null);
-                    heapBytes += Index.bytesOfKey(counted ? 0 : key.length());
-                    last = key;
-                    rows++;
-                }
+                heapBytes += IndexMemory.ofRecord(record, all.value(), meta.compactRevision());
+                rows += record[0] == RecordKeys.CURRENT || record[0] == RecordKeys.HISTORY ? 1 : 0;
             }
         }
-        RowRecords.requireHeapFor(heapBytes);
+        room.require(heapBytes);
         // Values that are compressed one by one can need more space than in the blocks of the old store.
         long needed = Math.min(rawBytes, 2 * old.sizeBytes()) + rows * ROW_BYTES + KEPT_BYTES;
         if (old.usableBytes() < needed) {
@@ -98,7 +89,7 @@ public final class Conversion {
 
     private void copy(Keyspace state, Engine target, int streamVersion) throws IOException {
         LOG.info("converting the key-value store in {}: {} records", old.place(), records);
-        RecordImport imported = new RecordImport(target, meta);
+        RecordImport imported = new RecordImport(target, meta, room);
         long reported = System.nanoTime();
         try (Cursor all = data(state)) {
             for (long done = 1; all.next(); done++) {

@@ -48,6 +48,16 @@ public final class LeaseTable {
         return leases;
     }
 
+    static long count(Keyspace keyspace) {
+        long count = 0;
+        try (Cursor cursor = keyspace.scan(RecordKeys.leaseBegin(), RecordKeys.leaseEnd())) {
+            while (cursor.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
     /** Runs the action for each key that is attached to this lease, in order. */
     public static void forEachKey(Index index, long id, Consumer<Bytes> action) {
         RowCursor versions = index.ofLease(id);

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,7 @@ public final class PhysicalCompaction {
     private static final long MILLIS_FOR_WATCHES = 20;
     private static final long MINUTES_TO_RETRY = 1;
     private static final long SECONDS_TO_FINISH = 1;
+    private static final int MAX_IDLE_FINISHES = 60;
 
     private final Engine engine;
     private final Views views;
@@ -32,6 +35,10 @@ public final class PhysicalCompaction {
     private final SpaceReclaim reclaim;
     private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
     private final List<CompletableFuture<Boolean>> reclaimRequests = new ArrayList<>();
+
+    /** The requests whose space is still kept for readers, or needs further passes. */
+    private final Queue<CompletableFuture<Boolean>> finishing = new ConcurrentLinkedQueue<>();
+
     private final WatchGrace grace;
     /** False in a store without threads, where no timer may change results. */
     private final boolean usesTimer;
@@ -43,6 +50,7 @@ public final class PhysicalCompaction {
     private boolean stopped;
     private boolean finishPlanned;
     private boolean finishDue;
+    private int idleFinishes;
     /** True if the removal may be able to advance. */
     private boolean removalDue;
 
@@ -185,6 +193,7 @@ public final class PhysicalCompaction {
     private void failAll(Throwable cause) {
         finish(Long.MAX_VALUE, cause);
         takeReclaimRequests().forEach(request -> request.completeExceptionally(cause));
+        finishing.forEach(request -> request.completeExceptionally(cause));
     }
 
     private synchronized List<CompletableFuture<Boolean>> takeReclaimRequests() {
@@ -216,7 +225,12 @@ public final class PhysicalCompaction {
             List<CompletableFuture<Boolean>> requests = takeReclaimRequests();
             boolean reclaimed = requests.isEmpty() || reclaim.everything();
             retryUnless(reclaimed);
-            requests.forEach(request -> request.complete(reclaimed));
+            if (reclaimed && usesTimer && reclaim.isUnfinished()) {
+                idleFinishes = 0;
+                finishing.addAll(requests);
+            } else {
+                requests.forEach(request -> request.complete(reclaimed));
+            }
         }
         return true;
     }
@@ -247,7 +261,7 @@ public final class PhysicalCompaction {
             }
             removal.step();
         }
-        views.removedBefore(revision, removal.indexBytes());
+        views.removedBefore(revision, removal.freedBytes(), removal.keptBytes());
         if (removal.rows() > 0) {
             views.refresh();
         }
@@ -269,7 +283,14 @@ public final class PhysicalCompaction {
     private void finishReclaim() {
         if (takeFinishDue()) {
             finishPlanned = false;
+            long before = engine.sizeBytes();
             reclaim.finish();
+            idleFinishes = engine.sizeBytes() < before ? 0 : idleFinishes + 1;
+        }
+        if (!reclaim.isUnfinished() || idleFinishes > MAX_IDLE_FINISHES) {
+            for (CompletableFuture<Boolean> request = finishing.poll(); request != null; request = finishing.poll()) {
+                request.complete(!reclaim.isUnfinished());
+            }
         }
         if (reclaim.isUnfinished() && !finishPlanned) {
             finishPlanned = true;

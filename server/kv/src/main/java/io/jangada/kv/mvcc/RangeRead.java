@@ -157,7 +157,16 @@ public final class RangeRead {
         PriorityQueue<Candidate> kept = new PriorityQueue<>(order.reversed());
         boolean more = false;
         RowCursor versions = open();
-        for (Row row = next(versions, sizeListener); row != null; row = next(versions, sizeListener)) {
+        // Without an order or a filter, etcd sorts only the first keys: one more than the limit.
+        boolean sortsAll = request.sortOrder() != SortOrder.NONE
+                || (request.minModRevision()
+                                | request.maxModRevision()
+                                | request.minCreateRevision()
+                                | request.maxCreateRevision())
+                        != 0;
+        for (Row row = next(versions, sizeListener);
+                row != null && (sortsAll || !more);
+                row = next(versions, sizeListener)) {
             sizeListener.accept(bytes(row));
             kept.add(new Candidate(row, byValue ? state.valueOf(row) : Bytes.EMPTY));
             if (kept.size() > limit()) {

@@ -25,6 +25,7 @@ final class RecordImport {
 
     private final Meta meta;
     private final BatchParts parts;
+    private final IndexRoom room;
     /** The replaced versions in the order of their arrival, and the current ones. The sub of all is unknown. */
     private final List<Row> versions = new ArrayList<>();
 
@@ -33,11 +34,16 @@ final class RecordImport {
     private final BitSet written = new BitSet();
 
     private int slots;
-    private long heapBytes;
+
+    /** The memory of the versions that this import holds, and that of the index after it. */
+    private long heldBytes;
+
+    private long indexBytes;
     private boolean sorted;
 
-    RecordImport(Engine engine, Meta meta) {
+    RecordImport(Engine engine, Meta meta, IndexRoom room) {
         this.meta = meta;
+        this.room = room;
         this.parts = new BatchParts(engine);
     }
 
@@ -47,6 +53,10 @@ final class RecordImport {
      * @throws IllegalArgumentException if it contradicts the earlier ones
      */
     void add(byte[] key, byte[] value) {
+        indexBytes += IndexMemory.ofRecord(key, value, meta.compactRevision());
+        if (!room.make(Math.max(heldBytes, indexBytes))) {
+            return; // The remaining records are only counted, so that the error has the whole size.
+        }
         switch (key[0]) {
             case RecordKeys.CURRENT -> addVersion(current, RecordKeys.nameOf(key), value);
             case RecordKeys.HISTORY -> {
@@ -70,9 +80,8 @@ final class RecordImport {
         }
         Bytes value = Version.value(version);
         Bytes known = knownKey(list, key);
-        heapBytes += Index.bytesOfKey(known == null ? key.length() : 0);
-        RowRecords.requireHeapFor(heapBytes);
-        Row row = new Row(
+        heldBytes += Index.VERSION_BYTES + (known == null ? Index.bytesOfKey(key.length()) : 0);
+        Row row = Row.version(
                 (known == null ? key : known).array(),
                 new Row.Place(Version.mod(version), 0, slots++),
                 Version.create(version),
@@ -128,7 +137,7 @@ final class RecordImport {
 
     private static Row withSub(Row row, int sub) {
         Row.Place place = new Row.Place(row.mod(), sub, row.slot());
-        return new Row(row.key().array(), place, row.create(), row.version(), row.lease(), row.valueBytes());
+        return Row.version(row.key().array(), place, row.create(), row.version(), row.lease(), row.valueBytes());
     }
 
     private void write(Row row) {
@@ -137,6 +146,7 @@ final class RecordImport {
 
     /** Writes the remaining records. Call this after the last {@link #add}. */
     void finish(int streamVersion) {
+        room.require(Math.max(heldBytes, indexBytes));
         sort();
         for (int i = written.nextClearBit(0); i < versions.size(); i = written.nextClearBit(i + 1)) {
             write(withSub(versions.get(i), FIRST_FREE_SUB + versions.get(i).slot()));

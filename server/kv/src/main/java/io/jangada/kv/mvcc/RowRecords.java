@@ -17,9 +17,6 @@ import io.jangada.kv.model.Bytes;
  * values, so a start reads no value. docs/internals/formats/store.md describes every byte.
  */
 final class RowRecords {
-    /** A larger index would leave too little of the heap to serve requests, or to delete keys. */
-    private static final double MAX_SHARE_OF_HEAP = 0.55;
-
     private static final int DELETION = 1;
 
     private RowRecords() {}
@@ -69,46 +66,30 @@ final class RowRecords {
         long version = in.number();
         long lease = in.number();
         int valueBytes = (int) in.number();
-        return new Row(in.bytes().array(), place, create, version, lease, valueBytes);
+        return Row.version(in.bytes().array(), place, create, version, lease, valueBytes);
     }
 
     /**
-     * Builds the index of the rows up to a revision.
+     * Builds the index of a state.
      *
      * @throws EngineException if the heap is too small; the message says how much it needs
      */
-    static Index load(Keyspace records, long revision) {
+    static Index load(Keyspace records, Meta meta, IndexRoom room) {
         Index index = new Index();
-        long unloaded = 0;
-        try (Cursor rows = records.scan(RecordKeys.row(0, 0), RecordKeys.row(revision + 1, 0))) {
+        long otherBytes = IndexMemory.ofTables(
+                LeaseTable.count(records) + AlarmTable.all(records).size(), AuthTable.load(records));
+        try (Cursor rows = records.scan(RecordKeys.row(0, 0), RecordKeys.row(meta.revision() + 1, 0))) {
             while (rows.next()) {
                 Row row = decode(rows);
-                if (fitsInHeap(index.addedBytes())) {
+                if (room.make(index.addedBytes() + otherBytes)) {
                     index.add(row);
-                } else if (!row.isDeletion()) {
-                    unloaded += Index.bytesOfKey(row.key().length());
+                } else {
+                    otherBytes += Index.bytesOf(row, !row.replaces() || row.mod() <= meta.compactRevision());
                 }
             }
         }
-        requireHeapFor(index.addedBytes() + unloaded);
+        room.require(index.addedBytes() + otherBytes);
         return index;
-    }
-
-    private static boolean fitsInHeap(long indexBytes) {
-        return (double) indexBytes
-                <= MAX_SHARE_OF_HEAP * (double) Runtime.getRuntime().maxMemory();
-    }
-
-    /** Throws an {@link EngineException} unless an index of this size fits into the heap. */
-    static void requireHeapFor(long indexBytes) {
-        if (!fitsInHeap(indexBytes)) {
-            long mebibytes = (indexBytes >> 20) + 1;
-            throw new EngineException("the keys and versions of the key-value store need up to " + mebibytes
-                    + " MiB of memory, but the heap has only "
-                    + (Runtime.getRuntime().maxMemory() >> 20)
-                    + " MiB. Nothing was changed. Start Java with -Xmx" + 4 * mebibytes
-                    + "m, for a server in JANGADA_JAVA_OPTS");
-        }
     }
 
     /** Deletes the rows after a revision. A crash leaves them if it interrupts a batch that is written in parts. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,14 +21,14 @@ public final class StateReader {
     private static final int MAX_BYTES = 256 << 20;
 
     private final DataInputStream in;
-    /** Null for a check. */
-    private final @Nullable Engine target;
+    /** Creates the import for the state; null for a check. */
+    private final @Nullable Function<Meta, RecordImport> target;
 
     private byte[] previous = {};
     private long records;
     private long keys;
 
-    private StateReader(InputStream source, @Nullable Engine target) {
+    private StateReader(InputStream source, @Nullable Function<Meta, RecordImport> target) {
         this.in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         this.target = target;
     }
@@ -42,18 +43,20 @@ public final class StateReader {
      * @param term the term of that entry
      * @throws IOException if the stream fails or is not a valid state; the message says why
      */
-    public static void read(InputStream source, long index, long term, Engine engine) throws IOException {
-        new StateReader(source, engine).fill(index, term, (key, value) -> {});
+    public static void read(InputStream source, long index, long term, Engine engine, IndexRoom room)
+            throws IOException {
+        new StateReader(source, meta -> new RecordImport(engine, meta.applied(index, term), room))
+                .fill((key, value) -> {});
     }
 
     /** Checks the state in the stream as {@link #read} does, and passes its records on instead of storing them. */
     public static Contents check(InputStream source, BiConsumer<byte[], byte[]> receiver) throws IOException {
         StateReader reader = new StateReader(source, null);
-        Meta meta = reader.fill(Long.MAX_VALUE, 0, receiver);
+        Meta meta = reader.fill(receiver);
         return new Contents(meta, reader.keys);
     }
 
-    private Meta fill(long index, long term, BiConsumer<byte[], byte[]> receiver) throws IOException {
+    private Meta fill(BiConsumer<byte[], byte[]> receiver) throws IOException {
         try {
             int format = start();
             byte[] position = new byte[Meta.BYTES];
@@ -69,7 +72,7 @@ public final class StateReader {
                     throw damaged("its events and its versions contradict each other");
                 }
             } else {
-                RecordImport imported = new RecordImport(target, meta.applied(index, term));
+                RecordImport imported = target.apply(meta);
                 records(imported::add);
                 imported.finish(format);
             }

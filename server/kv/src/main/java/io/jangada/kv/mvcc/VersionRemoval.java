@@ -21,7 +21,8 @@ final class VersionRemoval {
     private long position;
     private long rows;
     private long dataBytes;
-    private long indexBytes;
+    private long freedBytes;
+    private long keptBytes;
 
     /** @param done the revision of the previous pass */
     VersionRemoval(Engine engine, RowLog log, long done, long revision) {
@@ -46,11 +47,14 @@ final class VersionRemoval {
                 event.unlink();
                 if (!previous.isDeletion()) {
                     delete(batch, previous);
-                    indexBytes += Index.bytesOfReplaced(event);
+                    freedBytes += Index.VERSION_BYTES;
                 }
             }
             if (event.isDeletion() && event.mod() < revision) {
                 delete(batch, event);
+                freedBytes += Index.bytesOfKey(event.key().length());
+            } else if (event.isDeletion()) {
+                keptBytes += Index.bytesOfKey(event.key().length());
             }
         }
         if (batch.size() > 0) {
@@ -73,7 +77,12 @@ final class VersionRemoval {
         return dataBytes;
     }
 
-    long indexBytes() {
-        return indexBytes;
+    long freedBytes() {
+        return freedBytes;
+    }
+
+    /** Returns the memory of the deletions that stay for watches. */
+    long keptBytes() {
+        return keptBytes;
     }
 }

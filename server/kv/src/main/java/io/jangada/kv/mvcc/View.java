@@ -8,6 +8,7 @@ import io.jangada.kv.index.Row;
 import io.jangada.kv.model.Bytes;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable view of the store after some batch, with its log position and revisions. It is reference-counted: close
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 public final class View implements State, AutoCloseable {
     private final Snapshot records;
     private final Meta meta;
-    private final Index index;
+    private final @Nullable Index index;
     private final Owner owner;
     private final AtomicInteger holders = new AtomicInteger(1);
 
@@ -35,8 +36,17 @@ public final class View implements State, AutoCloseable {
         }
     }
 
+    /** Thrown by a read while a snapshot is restored whose index does not fit next to this one. Repeat it later. */
+    public static final class IndexReleasedException extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        IndexReleasedException() {
+            super("the key-value store is restoring a snapshot, and has no memory for its previous state. Read later");
+        }
+    }
+
     /** Takes over the snapshot, and holds the history from the compact revision on. */
-    View(Snapshot records, Meta meta, Index index, Owner owner) {
+    View(Snapshot records, Meta meta, @Nullable Index index, Owner owner) {
         this.records = records;
         this.meta = meta;
         this.index = index;
@@ -51,7 +61,8 @@ public final class View implements State, AutoCloseable {
         try {
             Meta meta = Meta.of(records);
             Owner none = new Owner("a snapshot", new HistoryHolds(meta.compactRevision()), damage -> {}, () -> {});
-            return new View(records, meta, RowRecords.load(records, meta.revision()), none);
+            return new View(
+                    records, meta, RowRecords.load(records, meta, new IndexRoom(IndexMemory.ofThisProcess())), none);
         } catch (Throwable e) {
             records.close();
             throw e;
@@ -64,7 +75,15 @@ public final class View implements State, AutoCloseable {
 
     @Override
     public Index index() {
+        if (index == null) {
+            throw new IndexReleasedException();
+        }
         return index;
+    }
+
+    /** Returns false while a restore needs the memory of the index. */
+    public boolean hasIndex() {
+        return index != null;
     }
 
     public HistoryHolds holds() {

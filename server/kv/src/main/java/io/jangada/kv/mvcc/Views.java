@@ -7,8 +7,9 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.index.Index;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * and revision of the same moment. Each batch replaces it. Thread-safe.
  */
 public final class Views {
-    /** The events that a batch removes from the index after a compaction, in addition to twice its own. */
-    private static final int REMOVED_PER_BATCH = 2_048;
+    /** The memory that a batch frees in the index after a compaction, in addition to twice its own. */
+    private static final int FREED_PER_BATCH = 256 << 10;
 
     private final Engine engine;
     private final View.Owner owner;
@@ -30,19 +31,23 @@ public final class Views {
     /** The events before this revision are removed from the engine. */
     private volatile long removedBefore;
 
-    private final AtomicLong freedBytes = new AtomicLong();
+    private volatile Freed freed = new Freed(0, 0);
+
     private final AtomicInteger open = new AtomicInteger();
 
     /** Completes when the last view is closed. The current one stays open until no more readers are accepted. */
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
 
+    /** The part of {@link Index#addedBytes} that compactions have freed, and that of {@link #keptBytes}. */
+    private record Freed(long bytes, long keptBytes) {}
+
     /** Reads the index of a store with the current format. An empty engine gets its first records. */
-    public Views(Engine engine, Consumer<EngineException> whenDamaged) {
+    public Views(Engine engine, IndexRoom room, Consumer<EngineException> whenDamaged) {
         this.engine = engine;
         Meta meta = Meta.load(engine);
         Index index;
         try (Snapshot state = engine.snapshot()) {
-            index = RowRecords.load(state, meta.revision());
+            index = RowRecords.load(state, meta, room);
         }
         RowRecords.deleteAfter(engine, meta.revision());
         if (meta.isEmpty()) {
@@ -66,9 +71,15 @@ public final class Views {
         return owner.holds();
     }
 
-    /** Returns the memory of the versions in a view's index that no compaction has removed. */
+    /** Returns the memory of a view's index that no compaction has freed, without {@link #keptBytes}. */
     public long indexBytes(View view) {
-        return Math.max(0, view.index().addedBytes() - freedBytes.get());
+        Freed now = freed;
+        return view.hasIndex() ? Math.max(0, view.index().addedBytes() - now.bytes() - now.keptBytes()) : 0;
+    }
+
+    /** Returns the memory of the deletions at the revision of the last removal, which watches can still get. */
+    public long keptBytes() {
+        return freed.keptBytes();
     }
 
     /** Returns the current view, which the caller must close soon; null if no more readers are accepted. */
@@ -88,11 +99,37 @@ public final class Views {
         try (View before = acquireOpen()) {
             synchronized (lock) {
                 Index index = commands.writeTo(engine, appliedIndex, appliedTerm);
-                long added = index.log().end() - before.index().log().end();
+                long added = index.addedBytes() - before.index().addedBytes();
                 // Only the applying thread changes the index, so a compaction leaves this step to it.
-                index.removeBefore(removedBefore, REMOVED_PER_BATCH + 2 * added);
+                index.removeBefore(removedBefore, FREED_PER_BATCH + 2 * added);
                 replace(commands.meta(), index);
             }
+        }
+    }
+
+    /** Frees the memory of all removed events at once. Only for the applying thread, between two batches. */
+    public void freeRemoved() {
+        try (View view = acquireOpen()) {
+            if (!view.hasIndex()) {
+                return;
+            }
+            Index index = view.index().copy();
+            index.removeBefore(removedBefore, Long.MAX_VALUE);
+            synchronized (lock) {
+                replace(view.meta(), index);
+            }
+        }
+    }
+
+    /** Makes all further reads of keys fail, and waits until the earlier ones have ended. Stop the compaction first. */
+    public void releaseIndex() {
+        try (View view = acquireOpen()) {
+            synchronized (lock) {
+                replace(view.meta(), null);
+            }
+        }
+        while (open.get() > 1) {
+            LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(10));
         }
     }
 
@@ -126,9 +163,9 @@ public final class Views {
     }
 
     /** Records that all changes before this revision were removed from the engine. Only for the compaction's thread. */
-    void removedBefore(long revision, long indexBytes) {
+    void removedBefore(long revision, long freedBytes, long keptBytes) {
         removedBefore = revision;
-        freedBytes.addAndGet(indexBytes);
+        freed = new Freed(freed.bytes() + freedBytes, keptBytes);
     }
 
     View acquireOpen() {
@@ -153,7 +190,7 @@ public final class Views {
         }
     }
 
-    private void replace(Meta meta, Index index) {
+    private void replace(Meta meta, @Nullable Index index) {
         View old = current;
         current = newView(meta, index);
         if (old != null) {
@@ -161,7 +198,7 @@ public final class Views {
         }
     }
 
-    private View newView(Meta meta, Index index) {
+    private View newView(Meta meta, @Nullable Index index) {
         View view = new View(engine.snapshot(), meta, index, owner);
         open.incrementAndGet();
         return view;

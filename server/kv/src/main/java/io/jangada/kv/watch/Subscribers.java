@@ -2,6 +2,7 @@ package io.jangada.kv.watch;
 
 import io.jangada.kv.index.KeyRange;
 import io.jangada.kv.index.Row;
+import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.WatchEvent;
 import io.jangada.kv.mvcc.State;
 import java.lang.ref.WeakReference;
@@ -21,8 +22,8 @@ final class Subscribers {
     /** The last events that a watch has read, which the others probably need too. It does not keep their values. */
     private volatile WeakReference<Run> recent = new WeakReference<>(null);
 
-    /** Consecutive events of the range, with their values. */
-    record Run(List<Row> rows, WatchBatch batch) {}
+    /** Consecutive events of the range, with their values. They are compacted if they begin at the compact revision. */
+    record Run(List<Row> rows, boolean compacted, WatchBatch batch) {}
 
     /**
      * The range, and whether events contain the versions that they replaced. The order keeps a hash map fast if clients
@@ -55,25 +56,42 @@ final class Subscribers {
 
     /** Returns the last run if it is the beginning of these events, and otherwise null. Thread-safe. */
     @Nullable
-    Run startOf(List<Row> rows) {
+    Run startOf(List<Row> rows, long oldest) {
         Run run = recent.get();
-        return run != null && run.rows().get(0) == rows.get(0) && run.rows().size() <= rows.size() ? run : null;
+        return run != null
+                        && run.rows().get(0) == rows.get(0)
+                        && run.rows().size() <= rows.size()
+                        && run.compacted() == (rows.get(0).mod() <= oldest)
+                ? run
+                : null;
     }
 
     /** Reads the values of events, and offers the result to the other watches. Thread-safe. */
-    Run read(State state, List<Row> rows) {
+    Run read(State state, List<Row> rows, long oldest) {
         List<WatchEvent> events = new ArrayList<>(rows.size());
         for (Row row : rows) {
-            Row replaced = key.previous() ? row.replaced() : null;
+            Row replaced = replacedBy(row, oldest);
             events.add(new WatchEvent(
                     row.isDeletion(), state.keyValue(row), replaced == null ? null : state.keyValue(replaced)));
         }
-        Run run = new Run(rows, new WatchBatch(Collections.unmodifiableList(events), 0));
+        Run run = new Run(rows, rows.get(0).mod() <= oldest, new WatchBatch(Collections.unmodifiableList(events), 0));
         recent = new WeakReference<>(run);
         return run;
     }
 
-    /** Returns what {@link WatchEvent#sizeBytes} will return for an event, without reading a value. */
+    /** A compaction keeps the events of its revision, but not the versions that they have replaced. */
+    private @Nullable Row replacedBy(Row row, long oldest) {
+        return key.previous() && row.mod() > oldest ? row.replaced() : null;
+    }
+
+    long measure(Row row, long oldest, Watch.EventSize size) {
+        Row replaced = replacedBy(row, oldest);
+        WatchEvent event = new WatchEvent(
+                row.isDeletion(), row.with(Bytes.EMPTY), replaced == null ? null : replaced.with(Bytes.EMPTY));
+        return size.of(event, row.valueBytes(), replaced == null ? 0 : replaced.valueBytes());
+    }
+
+    /** Returns at least what {@link WatchEvent#sizeBytes} will return for an event, without reading a value. */
     long sizeOf(Row row) {
         Row replaced = key.previous() ? row.replaced() : null;
         return EVENT_BYTES + row.sizeBytes() + (replaced == null ? 0 : replaced.valueBytes());

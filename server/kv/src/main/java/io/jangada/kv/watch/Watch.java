@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * compacted.
  *
  * <p>A watch holds no changes: each poll finds them in the index and reads their values. So a slow receiver costs no
- * memory. A watch ends as compacted if the store has removed a change that it needs, or a replaced version that it has
- * asked for.
+ * memory. A watch ends as compacted if the store has removed a change that it needs. As in etcd, the events of the
+ * compact revision lack the versions that they have replaced.
  *
  * <p>One thread at a time may poll.
  */
@@ -141,7 +141,7 @@ public final class Watch implements AutoCloseable {
                 return wakeUps == watches.wakeUps() ? WatchBatch.EMPTY : null;
             }
             rows = rows.subList(0, countFor(rows, maxBytes));
-            shared = rows.isEmpty() ? null : subscribers.startOf(rows);
+            shared = rows.isEmpty() ? null : subscribers.startOf(rows, oldest);
             rows = shared == null ? rows : shared.rows();
             if (!rows.isEmpty()) {
                 next = pointAfter(view, rows.get(rows.size() - 1));
@@ -152,7 +152,7 @@ public final class Watch implements AutoCloseable {
             listener.run();
             return WatchBatch.EMPTY;
         }
-        WatchBatch batch = (shared == null ? subscribers.read(view, rows) : shared).batch();
+        WatchBatch batch = (shared == null ? subscribers.read(view, rows, oldest) : shared).batch();
         synchronized (this) {
             reading = false;
         }
@@ -163,16 +163,7 @@ public final class Watch implements AutoCloseable {
         if (next.revision() < oldest) {
             return new Pending(List.of(), Math.max(oldest, view.meta().compactRevision()));
         }
-        List<Row> rows = EventSearch.next(view.index(), subscribers.range(), next, limit);
-        // A compaction keeps the events of its revision, but not the versions that they have replaced.
-        for (int i = 0;
-                subscribers.key().previous() && i < rows.size() && rows.get(i).mod() == oldest;
-                i++) {
-            if (rows.get(i).replaces()) {
-                return new Pending(List.of(), Math.max(oldest + 1, view.meta().compactRevision()));
-            }
-        }
-        return new Pending(rows, 0);
+        return new Pending(EventSearch.next(view.index(), subscribers.range(), next, limit), 0);
     }
 
     /** Returns how many of these events belong into one batch. It ends after a complete revision if it can. */
@@ -238,6 +229,34 @@ public final class Watch implements AutoCloseable {
             rows = wholeRevisions ? restOfRevision(view, rows.get(rows.size() - 1), MAX_EVENTS) : List.of();
         }
         return bytes;
+    }
+
+    /** The size of an event in some encoding. */
+    @FunctionalInterface
+    public interface EventSize {
+        /** Returns the size of the event if its two empty values had these lengths. */
+        long of(WatchEvent withoutValues, int valueBytes, int previousValueBytes);
+    }
+
+    /** Returns the total size of the events of the next revision that has some. It reads no value. */
+    public long revisionBytes(EventSize size) {
+        try (View view = watches.state()) {
+            return withHistory(view, oldest -> {
+                long bytes = 0;
+                for (List<Row> rows = firstPending(view, oldest);
+                        !rows.isEmpty();
+                        rows = restOfRevision(view, rows.get(rows.size() - 1), MAX_EVENTS)) {
+                    for (Row row : rows) {
+                        bytes += subscribers.measure(row, oldest, size);
+                    }
+                }
+                return bytes;
+            });
+        }
+    }
+
+    private synchronized List<Row> firstPending(View view, long oldest) {
+        return pending(view, oldest, 1).rows();
     }
 
     /** Returns whether the last result of {@link #pollPart} has ended before the last event of its revision. */

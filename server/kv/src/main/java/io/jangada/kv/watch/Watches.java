@@ -151,7 +151,12 @@ public final class Watches {
 
     @Nullable
     View stateIfOpen() {
-        return states.get();
+        View view = states.get();
+        if (view != null && !view.hasIndex()) {
+            view.close();
+            return null;
+        }
+        return view;
     }
 
     /** Returns the number of open watches. */
@@ -179,9 +184,9 @@ public final class Watches {
         long oldest = Long.MAX_VALUE;
         List<Watch> all = all();
         // The view is newer than these watches.
-        try (View view = states.get()) {
-            for (Watch watch : view == null ? List.<Watch>of() : all) {
-                oldest = Math.min(oldest, watch.skipToNextEvent(view));
+        try (View view = stateIfOpen()) {
+            for (int i = 0; view != null && i < all.size(); i++) {
+                oldest = Math.min(oldest, all.get(i).skipToNextEvent(view));
             }
         }
         return oldest;
@@ -228,7 +233,7 @@ public final class Watches {
 
     private void callListeners() {
         List<Watch> informed = List.of();
-        try (View view = states.get()) {
+        try (View view = stateIfOpen()) {
             if (view != null) {
                 wakeUps.incrementAndGet();
                 informed = changedWatches(view);

@@ -56,7 +56,7 @@ class IndexTest {
             Row old = index.get(key, Moment.NOW);
             long create = old == null ? revision : old.create();
             long version = old == null ? 1 : old.version() + 1;
-            add(new Row(key.array(), new Row.Place(revision, sub, sub), create, version, random.nextInt(3) - 1, 0));
+            add(Row.version(key.array(), new Row.Place(revision, sub, sub), create, version, random.nextInt(3) - 1, 0));
         }
     }
 

@@ -189,14 +189,14 @@ class WatchesTest {
     }
 
     @Test
-    void aWatchEndsInsteadOfOmittingAPreviousVersion() {
+    void anEventOfTheCompactRevisionHasNoPreviousVersion() {
         apply(put("a", 1));
         apply(put("a", 1));
         apply(new CompactRequest(3, false));
         WatchBatch batch =
                 watches.open(Bytes.of("a"), Bytes.EMPTY, 3, true, () -> {}).poll(MEBIBYTE);
-        assertThat(batch.events()).isEmpty();
-        assertThat(batch.compactRevision()).isEqualTo(4);
+        assertThat(batch.events()).singleElement().matches(event -> event.prevKv() == null);
+        assertThat(batch.compactRevision()).isZero();
     }
 
     @Test

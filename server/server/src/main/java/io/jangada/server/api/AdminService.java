@@ -25,6 +25,7 @@ import io.jangada.etcd.admin.TransferRequest;
 import io.jangada.etcd.admin.TransferResponse;
 import io.jangada.etcd.admin.UsageRequest;
 import io.jangada.etcd.admin.UsageResponse;
+import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.UsageQuery;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.RootCalls;
@@ -33,6 +34,7 @@ import io.jangada.server.api.call.UnaryCall;
 import io.jangada.server.api.message.EtcdHeaders;
 import io.jangada.server.auth.AccessControl;
 import io.jangada.server.cluster.ClusterView;
+import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.cluster.Member;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MemberChanges;
@@ -63,6 +65,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final ServerLimits limits;
     private final StoreReads reads;
     private final KeyUsage usage;
+    private final KeyValueStore store;
+    private final IndexQuota quota;
 
     AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
         this.node = backend.node();
@@ -73,6 +77,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         this.headers = headers;
         this.limits = limits;
         this.usage = usage;
+        this.store = backend.store();
+        this.quota = new IndexQuota(backend);
         this.reads = new StoreReads(backend.readPool());
     }
 
@@ -97,6 +103,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setMembership(describe(raft.membership()))
                 .setDisk(describe(status.disk()))
                 .setVersion(ProductVersion.CURRENT.number())
+                .setIndexBytes(store.indexBytes())
+                .setIndexLimitBytes(quota.limitBytes())
                 .build();
     }
 

@@ -35,6 +35,7 @@ import io.jangada.server.api.message.UnknownEnumValueException;
 import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterView;
 import io.jangada.server.cluster.DamageWatch;
+import io.jangada.server.cluster.DiskSpaceReclaimer;
 import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
@@ -50,6 +51,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** A version as etcd accepts it: with or without the patch version. */
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+([-+][0-9A-Za-z.+-]+)?)?");
 
+    private final Backend backend;
     private final RaftNode<?> node;
     private final KeyValueStore store;
     private final EtcdHeaders headers;
@@ -66,6 +68,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final DamageWatch damage;
 
     MaintenanceService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
+        this.backend = backend;
         this.node = backend.node();
         this.store = backend.store();
         this.headers = headers;
@@ -126,13 +129,16 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** Rewrites the store of this member without deleted data. Unlike in etcd, reads and writes continue meanwhile. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
-        UnaryCall<DefragmentResponse> call = UnaryCall.begin("defragment", observer, limits);
-        call.step(() -> call.replyAfter(store.reclaimSpace(), done -> {
-            if (!done) {
-                throw new ServerException(ServerError.CANNOT_DEFRAGMENT);
-            }
-            return DefragmentResponse.newBuilder().setHeader(headers.at(0)).build();
-        }));
+        UnaryCall<DefragmentResponse> call = UnaryCall.beginWaiting("defragment", observer, limits);
+        call.step(() -> call.replyAfter(
+                DiskSpaceReclaimer.defragment(backend, backend.keptSnapshots(), call.eventLoop()), done -> {
+                    if (!done) {
+                        throw new ServerException(ServerError.CANNOT_DEFRAGMENT);
+                    }
+                    return DefragmentResponse.newBuilder()
+                            .setHeader(headers.at(0))
+                            .build();
+                }));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.kv.mvcc.IndexMemory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>Each member raises NOSPACE when its store exceeds the quota or its index fills its memory, and disarms it when
  *       there is space again.
- *   <li>The leader disarms the alarms of removed members.
+ *   <li>The leader disarms the alarms of removed members, and NOSPACE of silent ones when their data has shrunk.
  *   <li>A member with corrupt data ends its watches and transfers its leadership, because a leader sends its data to
  *       new members.
  * </ul>
@@ -43,6 +44,7 @@ public final class AlarmUpkeep {
     private final ActiveAlarms alarms;
     private final ScheduledExecutorService timer;
     private final long quotaBytes;
+    private final IndexQuota index;
     private final Consumer<Boolean> quotaListener;
     private final Runnable endStreams;
     private boolean exceeded;
@@ -66,6 +68,7 @@ public final class AlarmUpkeep {
         this.timer = timer;
         this.quotaBytes = member.limits().quotaBytes();
         this.quotaListener = quotaListener;
+        this.index = new IndexQuota(member);
     }
 
     /** Starts the checks on the timer's thread. Call this when the store is up to date. */
@@ -76,7 +79,24 @@ public final class AlarmUpkeep {
     void check() {
         checkMembers();
         checkQuota();
+        checkSilentMembers();
         checkData();
+    }
+
+    /** A member that is down cannot end its alarm. It gets the deletions and compactions when it returns. */
+    private void checkSilentMembers() {
+        for (Alarm alarm : store.alarms()) {
+            boolean cured = isOfIndex(alarm) ? store.indexBytes() < index.limitBytes() : quotaBytes > 0 && !exceeded;
+            if (cured && alarm.type() == Alarm.Type.NOSPACE && isOfServer(alarm) && isSilent(alarm.member())) {
+                change(false, alarm);
+            }
+        }
+    }
+
+    /** Only a leader knows the progress of others. */
+    private boolean isSilent(long member) {
+        return node.progress().stream()
+                .anyMatch(peer -> peer.node().value() == member && peer.unheardForNanos() > LIMIT.toNanos());
     }
 
     private void checkData() {
@@ -124,14 +144,13 @@ public final class AlarmUpkeep {
                     .filter(alarm -> isOfServer(alarm) && !(isOfIndex(alarm) ? indexIsFull : isExceeded))
                     .forEach(alarm -> change(false, alarm));
         } else if (indexIsFull) {
-            String detail = INDEX_DETAIL + indexBytes + " bytes of memory, and the limit is a third of the heap, "
-                    + KeyValueStore.maxIndexBytes()
-                    + ". Delete keys and compact, remove leases, users or roles, or raise the heap (-Xmx in"
-                    + " JANGADA_JAVA_OPTS)";
+            String detail = INDEX_DETAIL + (indexBytes >> 20) + " MiB of memory, which is its limit. Delete keys"
+                    + " (jangada del) and compact (jangada compact), or remove leases, users or roles. Or restart the"
+                    + " members one at a time with " + IndexMemory.settingFor(indexBytes);
             change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
         } else if (isExceeded) {
             String detail = "the store has " + used + " bytes, more than --quota-backend-bytes " + quotaBytes
-                    + ". Delete keys and compact, or raise the quota";
+                    + ". Delete keys (jangada del) and compact (jangada compact), or raise the quota";
             change(true, new Alarm(self, Alarm.Type.NOSPACE, detail));
         }
     }

@@ -8,6 +8,8 @@ import io.jangada.kv.KvCommands;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.kv.model.TxnRequest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +52,30 @@ public final class DiskSpaceReclaimer {
         store.whenSpaceIsReclaimed(relief::reclaimed);
         node.onStatusChange(status -> store.spaceIsShort(relief.isShort(status)));
         return relief;
+    }
+
+    /**
+     * Frees the space of all compacted data, in the store and in the snapshots that link to its files.
+     *
+     * @param snapshots the number of snapshots that the node keeps
+     * @return whether the store could be rewritten
+     */
+    public static CompletableFuture<Boolean> defragment(
+            LocalMember member, int snapshots, ScheduledExecutorService timer) {
+        KeyValueStore store = member.store();
+        CompletableFuture<Boolean> done =
+                store.physicalCompaction(store.compactRevision()).thenCompose(removed -> store.reclaimSpace());
+        long timeoutNanos = member.limits().requestTimeout().toNanos();
+        for (int replaced = 0; replaced < snapshots; replaced++) {
+            done = done.thenCompose(
+                    rewritten -> !rewritten || member.node().status().raft().snapshotIndex() == 0
+                            ? CompletableFuture.completedFuture(rewritten)
+                            : member.requests()
+                                    .proposeUrgently(NOTHING, System.nanoTime() + timeoutNanos, timer)
+                                    .thenCompose(response -> member.node().takeSnapshot())
+                                    .thenApply(snapshot -> true));
+        }
+        return done;
     }
 
     /** Sets whether the store exceeds its quota. */

@@ -31,8 +31,8 @@ import java.util.StringJoiner;
  * @param clientUrls the addresses for clients; empty until the member has announced them
  * @param level the {@linkplain ClusterFeatures features} of the member; 0 if it was not started yet or runs commit
  *     0.1.0
- * @param maxIndexBytes the memory that the member has for {@linkplain IndexQuota the index}; 0 if it has announced no
- *     limit
+ * @param maxIndexBytes a third of the member's heap, which determines the {@linkplain IndexQuota limit of the index}; 0
+ *     if it has announced none
  */
 public record MemberAddress(
         String name, List<HttpUrl> peerUrls, List<HttpUrl> clientUrls, int level, long maxIndexBytes) {

@@ -3,6 +3,7 @@ package io.jangada.server.observe;
 import io.jangada.api.NodeStatus;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.RangeRequest;
+import io.jangada.kv.mvcc.View.IndexReleasedException;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
@@ -30,6 +31,9 @@ final class ReadChecks {
         }
         try {
             return CompletableFuture.completedFuture(backend.store().range(ONE_KEY));
+        } catch (IndexReleasedException e) {
+            // A failed liveness probe would restart the member in the middle of its restore.
+            return CompletableFuture.completedFuture(null);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -110,7 +110,8 @@ public final class TestPort implements AutoCloseable {
                 limits,
                 memory,
                 Timing.DEFAULT,
-                Instant.EPOCH);
+                Instant.EPOCH,
+                2);
         port = ClientPort.open(
                 backend, ClientListeners.of(List.of(new HttpUrl("127.0.0.1", 0))), TlsSettings.NONE, null);
     }

@@ -3,6 +3,7 @@ package io.jangada.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerProgress;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
@@ -70,6 +71,18 @@ class AlarmUpkeepTest {
         member.become(9, SELF);
         upkeep.check();
         assertThat(store.alarms()).containsExactly(own, ofClient);
+    }
+
+    @Test
+    void theLeaderEndsTheAlarmOfAMemberThatIsDown() {
+        member.propose(
+                new AlarmChangeRequest(true, new Alarm(OTHER.value(), Alarm.Type.NOSPACE, "the index of keys has 1")));
+        member.node().know(new PeerProgress(OTHER, PeerProgress.State.REPLICATE, 1, 2, 0));
+        upkeep.check();
+        assertThat(store.alarms()).hasSize(1);
+        member.node().know(new PeerProgress(OTHER, PeerProgress.State.PROBE, 1, 2, Long.MAX_VALUE));
+        upkeep.check();
+        assertThat(store.alarms()).isEmpty();
     }
 
     /** Such members would stop at the command. */

@@ -110,7 +110,7 @@ class IdentityTest {
         file.write(written);
         Path path = folder.resolve("MEMBER");
         List<String> lines = Files.readAllLines(path);
-        assertThat(lines).hasSize(7);
+        assertThat(lines).hasSize(8);
         Files.write(path, lines.subList(0, 6));
         assertThat(file.read()).contains(written);
     }

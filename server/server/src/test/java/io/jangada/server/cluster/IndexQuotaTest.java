@@ -52,7 +52,12 @@ class IndexQuotaTest {
 
     @BeforeEach
     void announce() {
-        announce("max-index-bytes=" + LIMIT);
+        announceLimit(LIMIT);
+    }
+
+    /** Announces a third of the smallest heap that has at least this limit. */
+    private void announceLimit(long bytes) {
+        announce("max-index-bytes=" + (((bytes + 8) / 9 * 20 + (16 << 20)) / 3 + 1));
     }
 
     private void announce(String field) {
@@ -69,10 +74,10 @@ class IndexQuotaTest {
 
     @Test
     void theLimitIsTheSmallestOfTheOwnHeapAndTheAnnouncementsOfOthers() {
-        assertThat(quota.limitBytes()).isEqualTo(LIMIT);
+        assertThat(quota.limitBytes()).isBetween((long) LIMIT, LIMIT + 20L);
         announce("level=3");
         assertThat(quota.limitBytes()).isEqualTo(KeyValueStore.maxIndexBytes());
-        announce("max-index-bytes=" + (KeyValueStore.maxIndexBytes() + 1));
+        announceLimit(2 * KeyValueStore.maxIndexBytes());
         assertThat(quota.limitBytes()).isEqualTo(KeyValueStore.maxIndexBytes());
     }
 
@@ -92,7 +97,12 @@ class IndexQuotaTest {
         propose(new CompactRequest(revision, true), PATIENT).join();
         member.store().physicalCompaction(revision).join();
 
-        assertThat(propose(put(-1, 1), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
+        // The deleted keys stay until the next compaction, which the member proposes when it needs their memory.
+        for (int key = 0; member.store().indexBytes() < LIMIT; key++) {
+            assertThat(propose(put(key, LONG), PATIENT).join()).isInstanceOf(KvResponse.Put.class);
+        }
+        assertThat(member.store().compactRevision()).isEqualTo(revision + 1);
+        assertThat(member.store().keptDeletionBytes()).isZero();
     }
 
     /** Each request that adds to the heap, with the request that removes the addition. */
@@ -116,7 +126,7 @@ class IndexQuotaTest {
         propose(new AuthRequest.AddUser("u", ""), PATIENT).join();
         propose(new AuthRequest.AddRole("r"), PATIENT).join();
         long before = member.store().indexBytes();
-        announce("max-index-bytes=" + (before + 1));
+        announceLimit(before + 1);
 
         assertThat(propose(addition, PATIENT).join()).isNotInstanceOf(KvResponse.Refused.class);
         assertThatThrownBy(propose(addition, PATIENT)::join).hasRootCauseMessage(ServerError.INDEX_FULL.text());

@@ -132,7 +132,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                 config.limits(),
                 budget,
                 config.timing(),
-                Instant.EPOCH);
+                Instant.EPOCH,
+                2);
         port = ClientPort.open(backend, ClientListeners.of(List.of(new HttpUrl(HOST, 0))), TlsSettings.NONE, null);
         appender.start();
         log.addAppender(appender);

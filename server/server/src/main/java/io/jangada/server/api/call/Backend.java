@@ -33,5 +33,6 @@ public record Backend(
         ServerLimits limits,
         ClientBudget budget,
         Timing timing,
-        Instant restoredAt)
+        Instant restoredAt,
+        int keptSnapshots)
         implements LocalMember {}
