@@ -72,7 +72,8 @@ class LimitSettingsTest {
                             .addPeerURLs("http://127.0.0.1:" + FreePorts.take(1).get(0))
                             .setIsLearner(true)
                             .build());
-            assertThatThrownBy(() -> kv.put(put(KEY, value))).hasMessageContaining("above 2 MiB, all members");
+            assertThatThrownBy(() -> kv.put(put(KEY, value)))
+                    .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
             kv.put(put(KEY, value.substring(0, 2_000_000)));
         }
     }

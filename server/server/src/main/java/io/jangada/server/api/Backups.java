@@ -129,7 +129,11 @@ final class Backups {
                 state.revision(),
                 new SecureRandom().nextLong());
         BackupWriter.write(header, state::writeTo, blobs);
-        LOG.info("sent a backup of revision {} with {} bytes", header.revision(), blobs.sent);
+        LOG.info(
+                "sent a backup of revision {} with {} bytes. Restore it with 'jangada snapshot restore'; etcd's tools"
+                        + " read only backups of a member with --backup-format etcd",
+                header.revision(),
+                blobs.sent);
     }
 
     /** The file can start only when its size is known. Until then, empty messages show that this member works. */
@@ -140,7 +144,11 @@ final class Backups {
             Progress progress = (step, done, total) -> blobs.working(export);
             export.write(state.appliedIndex(), state.revision(), state.compactRevision(), blobs, progress)
                     .forEach(note -> LOG.warn("the backup in etcd's format is limited: {}", note));
-            LOG.info("sent a backup of revision {} with {} bytes in etcd's format", state.revision(), blobs.sent);
+            LOG.info(
+                    "sent a backup of revision {} with {} bytes in etcd's format. Restore it with 'jangada snapshot restore'"
+                            + " or 'etcdutl snapshot restore'",
+                    state.revision(),
+                    blobs.sent);
         } catch (IOException | UncheckedIOException e) {
             if ((e instanceof UncheckedIOException ? e.getCause() : e) instanceof ClientGoneException gone) {
                 throw gone;

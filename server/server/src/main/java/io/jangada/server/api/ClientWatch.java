@@ -9,8 +9,10 @@ import io.jangada.kv.watch.WatchBatch;
 import io.jangada.server.api.message.ByteStrings;
 import io.jangada.server.api.message.EventEncoder;
 import io.jangada.server.auth.StandingPermission;
+import io.jangada.server.rpc.IncomingCall;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One watch of a client, with the options of its request. Used on the event loop of its stream. */
 final class ClientWatch {
@@ -32,6 +34,9 @@ final class ClientWatch {
     private boolean idle = true;
     /** True if the last response has announced another fragment. */
     private boolean insideResponse;
+
+    /** The response that is sent in parts, or null. */
+    private @Nullable PartedResponse parted;
 
     /** A batch of changes, and its events in the form of {@link EventEncoder#encode}. */
     record Changes(WatchBatch batch, List<byte[]> fragments) {}
@@ -85,11 +90,6 @@ final class ClientWatch {
         return id;
     }
 
-    /** Returns the ID as a field of a response. Do not modify the array. */
-    byte[] encodedId() {
-        return encodedId;
-    }
-
     Watch position() {
         return position;
     }
@@ -111,7 +111,25 @@ final class ClientWatch {
     }
 
     boolean isInsideResponse() {
-        return insideResponse;
+        return insideResponse || isInsideMessage();
+    }
+
+    boolean isInsideMessage() {
+        return parted != null && parted.hasBegun();
+    }
+
+    boolean readsWholeRevisions() {
+        return !format.hasFragments() && parted == null;
+    }
+
+    /** Returns the length of the encoded events of the next revision. Any one thread may call this. */
+    long revisionBytes() {
+        return position.revisionBytes(format::bytesOf);
+    }
+
+    /** Sends the next revision, whose {@link #revisionBytes} are these, in parts. */
+    void beginParts(long bytes) {
+        parted = new PartedResponse(bytes);
     }
 
     /** Returns whether the client wants progress reports and got no changes since the last call. */
@@ -123,22 +141,31 @@ final class ClientWatch {
 
     /** Returns the memory of the next changes. A client without support for fragments gets whole revisions. */
     long pendingBytes() {
-        return position.pendingBytes(BATCH_BYTES, !format.hasFragments());
+        // Only a batch that begins inside a revision ends with it, so the first part is one event.
+        boolean firstPart = parted != null && !position.isInsideRevision();
+        return position.pendingBytes(firstPart ? 1 : BATCH_BYTES, readsWholeRevisions());
     }
 
     /** Reads and encodes the changes that {@link #pendingBytes} has measured. Any one thread may call this. */
     Changes poll(long bytes, EventEncoder encoder) {
-        WatchBatch batch = bytes == 0 || format.hasFragments() ? position.pollPart(bytes) : position.poll(bytes);
+        WatchBatch batch = bytes == 0 || !readsWholeRevisions() ? position.pollPart(bytes) : position.poll(bytes);
         return new Changes(batch, batch.events().isEmpty() ? List.of() : encoder.encode(batch.events(), format));
     }
 
-    /**
-     * Returns the encoded events of each response: of one, or of none if the filters drop all changes. Larger ones are
-     * split if the client supports that.
-     */
-    List<byte[]> responses(Changes changes) {
-        List<byte[]> fragments = changes.fragments();
-        idle &= fragments.isEmpty();
+    /** Sends the changes, unless the filters drop them all. */
+    void send(IncomingCall call, byte[] header, Changes changes) {
+        idle &= changes.fragments().isEmpty();
+        if (parted != null) {
+            boolean last = !position.isInsideRevision();
+            parted.send(call, header, encodedId, changes.fragments(), last);
+            parted = last ? null : parted;
+        } else {
+            responses(changes.fragments()).forEach(fragment -> call.sendEncoded(header, encodedId, fragment));
+        }
+    }
+
+    /** Returns the encoded events of each response. Large ones are split if the client supports that. */
+    private List<byte[]> responses(List<byte[]> fragments) {
         if (position.isInsideRevision()) {
             insideResponse |= !fragments.isEmpty();
             return EventEncoder.continued(fragments);

@@ -156,8 +156,7 @@ final class Commands {
         return features.await(ClusterFeature.LARGE_COMMANDS, FEATURE_TIMEOUT, timer)
                 .thenCompose(available -> available
                         ? quota.propose(request, command, deadlineNanos, timer)
-                        : CompletableFuture.failedFuture(
-                                new ServerException(ServerError.OLD_MEMBERS_WITHOUT_LARGE_COMMANDS)));
+                        : CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE)));
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */

@@ -37,10 +37,8 @@ import io.jangada.server.cluster.ClusterRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ExplainedException;
-import io.jangada.server.net.ServerError;
 import io.jangada.server.net.ServerException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -258,18 +256,7 @@ final class KvService extends KVGrpc.KVImplBase {
     private CompletableFuture<KvResponse> propose(UnaryCall<?> call, KvRequest request) {
         call.concerns(request);
         call.enter(CallStage.COMMIT);
-        CompletableFuture<KvResponse> done =
-                commands.submit(access.authorized(call.caller(), request), call.deadlineNanos(), call.eventLoop());
-        return TxnRequests.deletes(request) ? done.exceptionallyCompose(KvService::explainLackOfSpace) : done;
-    }
-
-    /**
-     * While the disk is nearly full, a deletion is rejected only if it is too large. etcd has no error text for that.
-     */
-    private static CompletableFuture<KvResponse> explainLackOfSpace(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        boolean noSpace = cause instanceof ServerException known && known.error() == ServerError.NO_SPACE;
-        return CompletableFuture.failedFuture(noSpace ? new ServerException(ServerError.NO_SPACE_TO_DELETE) : failure);
+        return commands.submit(access.authorized(call.caller(), request), call.deadlineNanos(), call.eventLoop());
     }
 
     private static <T extends MessageLite> void replyAfter(

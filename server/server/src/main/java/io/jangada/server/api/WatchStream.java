@@ -221,6 +221,9 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     }
 
     private void remove(ClientWatch watch) {
+        if (watch.isInsideMessage()) {
+            throw new ServerException(ServerError.WATCH_INTERRUPTED);
+        }
         watches.remove(watch.id());
         queue.remove(watch);
         lostRevisions.remove(watch);
@@ -293,18 +296,26 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
     private void reserve(ClientWatch watch, long bytes, boolean lags) {
         // The events and their encoding are in memory at the same time.
         long reserved = bytes <= UNRESERVED_BYTES ? 0 : 2 * bytes;
-        Runnable read = () -> read(watch, bytes, reserved, lags || bytes > RECENT_BYTES);
-        if (reserved > charge().maxBytes()) {
+        Runnable read = () -> read(watch, bytes, reserved, lags || bytes > RECENT_BYTES || watch.isInsideMessage());
+        if (bytes > PartedResponse.LEAST_BYTES && watch.readsWholeRevisions()) {
+            readOnOtherThread(watch::revisionBytes, length -> beginParts(watch, length));
+        } else if (reserved > charge().maxBytes()) {
             charge().refused(Limit.RESPONSE_BYTES);
-            end(
-                    watch,
-                    "etcdserver: the events of one revision need more than " + (charge().maxBytes() >> 20)
-                            + " MiB of memory, the limit of this server; create the watch with fragment");
+            end(watch, "etcdserver: one event is too large for the memory of this server; raise JANGADA_MEMORY");
         } else if (reserved == 0 || charge().tryAdd(Use.WORK, reserved)) {
             read.run();
         } else {
             delivering = true;
             charge().await(reserved, () -> resume(read));
+        }
+    }
+
+    private void beginParts(ClientWatch watch, long length) {
+        if (length > PartedResponse.MAX_BYTES) {
+            end(watch, "etcdserver: the events of one revision exceed 2 GiB; create the watch with fragment");
+        } else {
+            watch.beginParts(length);
+            reserve(watch, watch.pendingBytes(), true);
         }
     }
 
@@ -366,9 +377,7 @@ final class WatchStream extends RequestStream<WatchRequest, WatchResponse> {
         if (!events.isEmpty() && isPermitted(watch)) {
             byte[] header =
                     service.encodedHeader(events.get(events.size() - 1).kv().modRevision());
-            for (byte[] fragment : watch.responses(changes)) {
-                sendEncoded(header, watch.encodedId(), fragment);
-            }
+            watch.send(call(), header, changes);
             unfinished = watch.isInsideResponse() ? watch : null;
             enqueue(watch);
         }

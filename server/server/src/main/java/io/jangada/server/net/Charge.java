@@ -75,6 +75,20 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    /** Like {@link #withWork}, but a few such calls never wait. Only for small responses to operators. */
+    void withSpareWork(long bytes, Runnable then) {
+        boolean fits;
+        synchronized (budget) {
+            fits = budget.fits(account, Use.WORK, bytes) || budget.isSpare(this);
+            add(Use.WORK, fits ? bytes : 0);
+        }
+        if (fits) {
+            then.run();
+        } else {
+            await(bytes, then);
+        }
+    }
+
     /** Releases all bytes of a use, and returns their number. */
     public long release(Use use) {
         return set(use, 0);

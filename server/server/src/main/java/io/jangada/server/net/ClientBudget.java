@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +40,7 @@ public final class ClientBudget {
     static final long ALLOWANCE_BYTES = 16 << 10;
 
     private static final int MAX_TURN_TICKS = 60;
+    private static final int SPARE_CALLS = 8;
     private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
 
     /** The purposes of memory. */
@@ -69,6 +71,11 @@ public final class ClientBudget {
     private final Set<Account> waiting = new LinkedHashSet<>();
 
     private final Map<Limit, Long> refusals = new ConcurrentHashMap<>();
+
+    /** The calls of monitoring whose memory exceeds the budget. */
+    private final Set<Charge> spareCalls = new HashSet<>();
+
+    private final Set<Account> spareAccounts = new HashSet<>();
     private Executor ticks = tick -> {};
     private boolean ticking;
     private @Nullable Account turn;
@@ -135,17 +142,29 @@ public final class ClientBudget {
     }
 
     /**
-     * Returns the account for a new connection, or null if there are too many. One address gets half of them.
+     * Returns the account for a new connection, or null if there are too many. One address gets 4/5 of them.
      *
      * @param executor runs the actions of the account and of its charges
      */
     public synchronized @Nullable Account open(InetAddress address, Executor executor) {
-        Holdings ofAddress = addresses.getOrDefault(address, new Holdings());
-        if (accounts.size() >= maxConnections || ofAddress.connections >= maxConnections / 2) {
+        Holdings ofAddress = addresses.get(address);
+        if (accounts.size() - spareAccounts.size() >= maxConnections
+                || (ofAddress != null && ofAddress.connections >= maxConnections * 4 / 5)) {
             refused(Limit.CONNECTIONS, address);
             return null;
         }
-        addresses.put(address, ofAddress);
+        return create(address, executor);
+    }
+
+    /** Returns the account for a connection whatever their number. The caller limits these connections. */
+    synchronized Account openSpare(InetAddress address, Executor executor) {
+        Account account = create(address, executor);
+        spareAccounts.add(account);
+        return account;
+    }
+
+    private Account create(InetAddress address, Executor executor) {
+        Holdings ofAddress = addresses.computeIfAbsent(address, unused -> new Holdings());
         ofAddress.connections++;
         Account account = new Account(this, address, ofAddress, executor);
         accounts.add(account);
@@ -155,6 +174,7 @@ public final class ClientBudget {
 
     void close(Account account) {
         accounts.remove(account);
+        spareAccounts.remove(account);
         account.ofAddress.connections--;
         add(account, Use.LASTING, -Account.CONNECTION_BYTES);
         endTurn(account);
@@ -173,6 +193,12 @@ public final class ClientBudget {
         return (all.against(use) + bytes + (account.ofAddress.against(use) + bytes) / part <= share
                         || (use == Use.WORK && all.of(use) + bytes <= limitBytes / 6))
                 && (hasTurn || all.sum() + bytes <= limitBytes);
+    }
+
+    /** Returns whether this call is one of the few that may exceed the budget. */
+    boolean isSpare(Charge call) {
+        spareCalls.removeIf(Charge::isClosed);
+        return spareCalls.size() < SPARE_CALLS && spareCalls.add(call);
     }
 
     /** Returns whether a connection is close to the point at which its input must wait. */

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -203,7 +204,16 @@ public abstract class Exchange {
      * @return the listener for this exchange
      */
     public final Listener respond(long bytes, Supplier<CompletionStage<Response>> source) {
-        charge.withWork(bytes, () -> {
+        return respond(action -> charge.withWork(bytes, action), source);
+    }
+
+    /** Like {@link #respond(long, Supplier)}, but with the reserve of the budget for monitoring. */
+    public final Listener respondToMonitor(long bytes, Supplier<CompletionStage<Response>> source) {
+        return respond(action -> charge.withSpareWork(bytes, action), source);
+    }
+
+    private Listener respond(Consumer<Runnable> withMemory, Supplier<CompletionStage<Response>> source) {
+        withMemory.accept(() -> {
             // The client can leave between the grant of the memory and this action.
             if (!charge.isClosed()) {
                 pending = source.get()

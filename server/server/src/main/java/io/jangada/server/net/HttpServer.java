@@ -1,7 +1,6 @@
 package io.jangada.server.net;
 
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -46,10 +45,10 @@ public final class HttpServer implements AutoCloseable {
      */
     private static final int MAX_READ_BYTES = 16 << 10;
 
-    private static final long LINGER_MILLIS = 200;
     private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
 
     private final HttpSessions sessions = new HttpSessions();
+    private final SpareConnections spare = new SpareConnections();
     private final List<Channel> listening = new ArrayList<>();
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
@@ -133,13 +132,14 @@ public final class HttpServer implements AutoCloseable {
             }
             Turns turns = new Turns(channel.eventLoop());
             Account account = budget.open(clientOf(channel), turns::addFirst);
+            Routes served = routes;
             if (account == null) {
-                ByteBuf answer = EarlyAnswer.of("503 Service Unavailable", "The server has too many connections");
-                Lingering.close(channel.writeAndFlush(answer), LINGER_MILLIS);
-                return;
+                account = budget.openSpare(clientOf(channel), turns::addFirst);
+                served = SpareConnections.onlyMonitoring(routes);
+                spare.add(channel);
             }
             ConnectionParts client = new ConnectionParts(
-                    routes, sessions, account, turns, new CallWindow(turns), new Input(account, turns, channel));
+                    served, sessions, account, turns, new CallWindow(turns), new Input(account, turns, channel));
             channel.pipeline().addLast(new IdleStateHandler(SILENCE_SECONDS, 0, 0));
             Consumer<ChannelPipeline> tls = address.tls();
             if (tls != null) {

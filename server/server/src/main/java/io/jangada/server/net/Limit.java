@@ -7,27 +7,27 @@ import java.util.Locale;
  * {@link #label}. To add a limit, add a constant here and a row to {@code docs/server/limits.md}.
  */
 public enum Limit {
-    CONNECTIONS("too many connections are open; close some, or raise the heap and the file limit"),
+    CONNECTIONS("too many connections are open; close some, or raise JANGADA_MEMORY and the file limit"),
     CONTROL_FRAMES(
             100_000,
             "the connection sends too many resets, pings, settings or empty frames of HTTP/2, or too many key updates"
                     + " or handshakes of TLS"),
     HEADER_BYTES(64 << 10, "the headers are too large"),
     REQUEST_TIME(60, "the client took too long to send its request"),
-    REQUEST_BYTES("the request is larger than --max-request-bytes"),
+    REQUEST_BYTES("the request is larger than --max-request-bytes, or than 2 MiB while a member needs an upgrade"),
     REQUEST_FIELDS(100_000, "the request has too many fields or levels"),
-    LASTING_MEMORY("watches, streams and waiting locks fill their memory; close some, or raise the heap"),
-    MEMORY_WAIT(10, "no memory became free in time; send less at once, or raise the heap"),
+    LASTING_MEMORY("watches, streams and waiting locks fill their memory; close some, or raise JANGADA_MEMORY"),
+    MEMORY_WAIT(10, "no memory became free in time; send less at once, or raise JANGADA_MEMORY"),
     STALLED_CLIENT(1, "the client sends or reads too slowly while other calls wait for memory"),
     PENDING_REQUESTS("--max-pending-requests requests are in progress"),
-    INDEX_MEMORY("the index of keys fills its memory; delete keys and compact, or raise the heap of all members"),
+    INDEX_MEMORY("the index of keys fills its memory; delete keys and compact, or raise JANGADA_MEMORY of all members"),
     APPLY_LAG(5_000, "this member has too many committed entries to apply"),
     LOG_QUEUE("too many commands or reads wait for the cluster"),
-    DISK_SPACE("the disk or --quota-backend-bytes is full"),
+    DISK_SPACE("the disk or --quota-backend-bytes is full; add space, or delete small ranges and compact after each"),
     READ_QUEUE(10_000, "too many reads wait for a thread"),
     LOGINS(1_000, "too many logins wait or have failed"),
     BACKUPS(2, "too many backups are in progress"),
-    RESPONSE_BYTES("the response is too large for the memory; read in parts, or raise the heap"),
+    RESPONSE_BYTES("the response is too large for the memory; read in parts, or raise JANGADA_MEMORY"),
     RESPONSE_TIME(60, "the client took too long to read its response");
 
     private final int value;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The errors with which the server itself rejects or fails a request. Texts that etcd has too are exactly the same,
- * because clients compare them.
+ * because clients compare them. Their advice is in the log: see {@link Limit}.
  */
 public enum ServerError {
     NO_LEADER(Status.Code.UNAVAILABLE, "etcdserver: no leader"),
@@ -15,33 +15,26 @@ public enum ServerError {
     REPAIRING(
             Status.Code.UNAVAILABLE,
             "etcdserver: this member is repairing its damaged store. Use another member, or repeat later"),
+    RESTORING(
+            Status.Code.UNAVAILABLE,
+            "etcdserver: this member is restoring a snapshot. Use another member, or repeat later"),
+    WATCH_INTERRUPTED(
+            Status.Code.UNAVAILABLE, "etcdserver: the events of a revision changed while they were sent. Watch again"),
     TIMED_OUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out"),
     DEADLINE_EXCEEDED(Status.Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
     LEADER_FAILED(Status.Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to previous leader failure"),
     REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
     TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
     NO_SPACE(Status.Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
-    NO_SPACE_TO_DELETE(
-            Status.Code.RESOURCE_EXHAUSTED,
-            "etcdserver: mvcc: database space exceeded: deleted data needs space until the next compaction. Delete a"
-                    + " smaller range, compact, and repeat"),
-    INDEX_FULL(
-            Status.Code.RESOURCE_EXHAUSTED,
-            "etcdserver: mvcc: database space exceeded: the index of keys fills its memory, a third of the smallest"
-                    + " heap of all members. Delete keys and compact, remove leases, users or roles, or raise the"
-                    + " heap (-Xmx in JANGADA_JAVA_OPTS)"),
+    INDEX_FULL(NO_SPACE.code, NO_SPACE.text),
     CANNOT_DEFRAGMENT(
             Status.Code.RESOURCE_EXHAUSTED,
-            "etcdserver: the disk of this member has too little free space to rewrite the store; free some, or compact,"
-                    + " and repeat"),
+            "etcdserver: the disk of this member has too little free space to rewrite the store, or a backup keeps the"
+                    + " data; free some space, or wait for the backup, and repeat"),
     OLD_MEMBERS(
             Status.Code.UNAVAILABLE,
             "etcdserver: leases need a cluster in which all members run this version or a newer one. Upgrade the other"
                     + " members, and repeat"),
-    OLD_MEMBERS_WITHOUT_LARGE_COMMANDS(
-            Status.Code.INVALID_ARGUMENT,
-            "etcdserver: request is too large: above 2 MiB, all members must have started with this version or a newer"
-                    + " one. Start or upgrade the other members, and repeat"),
     OLD_MEMBERS_WITHOUT_ALARMS(
             Status.Code.UNAVAILABLE,
             "etcdserver: alarms need a cluster in which all members run this version or a newer one. Upgrade the other"
@@ -107,7 +100,7 @@ public enum ServerError {
     public @Nullable Limit limit() {
         return switch (this) {
             case REQUEST_TOO_LARGE -> Limit.REQUEST_BYTES;
-            case NO_SPACE, NO_SPACE_TO_DELETE -> Limit.DISK_SPACE;
+            case NO_SPACE -> Limit.DISK_SPACE;
             case INDEX_FULL -> Limit.INDEX_MEMORY;
             case TOO_MANY_FAILED_LOGINS -> Limit.LOGINS;
             default -> null;

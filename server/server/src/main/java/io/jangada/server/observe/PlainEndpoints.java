@@ -64,8 +64,9 @@ public final class PlainEndpoints {
         }
         if (METHODS.contains(exchange.method())) {
             // A connection gets one short response also while memory is short, but not many unread ones.
-            long bytes = exchange.path().equals(METRICS) ? METRICS_BYTES : RESPONSE_BYTES;
-            return exchange.respond(bytes, () -> endpoint.apply(exchange));
+            return exchange.path().equals(METRICS)
+                    ? exchange.respondToMonitor(METRICS_BYTES, () -> endpoint.apply(exchange))
+                    : exchange.respond(RESPONSE_BYTES, () -> endpoint.apply(exchange));
         }
         exchange.respond(Response.methodNotAllowed("GET"));
         return Exchange.Listener.NONE;

@@ -131,6 +131,7 @@ final class GrpcCall<Q, A> extends ServiceCall<Q, A> {
     @Override
     public void beginMessage(int length) {
         beginResponse();
+        writeBatch();
         exchange.write(channel()
                 .alloc()
                 .buffer(MessageReader.PREFIX_BYTES)

@@ -73,6 +73,9 @@ public interface IncomingCall {
     /** Stops or continues the requests of a stream. The service can receive some before this method returns. */
     void setSuspended(boolean value);
 
+    /** Records that the request changes nothing, so that a limit can still reject it. Thread-safe. */
+    void onlyReads();
+
     /** Ends the call, whatever the gRPC library has done with it. */
     void end(Status status);
 
@@ -82,7 +85,7 @@ public interface IncomingCall {
      */
     void sendEncoded(byte[]... parts);
 
-    /** Returns whether {@link #whenWritable} and {@link #beginMessage} are possible. Thread-safe. */
+    /** Returns whether a single response can be sent in parts, with {@link #whenWritable}. Thread-safe. */
     default boolean canSendParts() {
         return false;
     }
@@ -92,15 +95,11 @@ public interface IncomingCall {
         throw new UnsupportedOperationException("this call sends only whole messages");
     }
 
-    /** Begins a message that is too large for the memory. The service then sends its parts and ends the call. */
-    default void beginMessage(int length) {
-        throw new UnsupportedOperationException("this call sends only whole messages");
-    }
+    /** Begins a message that is too large for the memory. The service then sends its parts. */
+    void beginMessage(int length);
 
-    /** Sends the next part of a message. */
-    default void sendPart(byte[] part) {
-        throw new UnsupportedOperationException("this call sends only whole messages");
-    }
+    /** Sends the next part of a message. As JSON, each part must end with elements of the message's last field. */
+    void sendPart(byte[] part);
 
     /** Returns whether the client has received most of the previous parts. */
     boolean isWritable();

@@ -61,7 +61,7 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     private final boolean streams;
     private final ByteBuf body = Unpooled.buffer(0);
     /** A large message that another thread prints, and the messages after it. */
-    private final Queue<Supplier<A>> unprinted = new ArrayDeque<>(1);
+    private final Queue<Supplier<ByteBuf>> unprinted = new ArrayDeque<>(1);
     /** The reason why the rest of the body is discarded. Many clients read no response before they have sent it. */
     private @Nullable Status rejection;
 
@@ -72,6 +72,11 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     private @Nullable Status lastStatus;
 
     private boolean started;
+
+    /** The length of the message that is sent in parts, and that of its previous parts. */
+    private long messageBytes;
+
+    private long partBytes;
 
     JsonCall(Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules rules) {
         super(exchange, definition, rules);
@@ -158,19 +163,46 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
 
     @Override
     public void sendMessage(A message) {
-        send(((MessageLite) message).getSerializedSize(), () -> message);
+        send(((MessageLite) message).getSerializedSize(), () -> print(message));
     }
 
     @Override
     public void sendEncoded(byte[]... parts) {
         ByteBuf encoded = Unpooled.wrappedBuffer(parts);
-        send(encoded.readableBytes(), () -> getMethodDescriptor().parseResponse(new ByteBufInputStream(encoded)));
+        send(encoded.readableBytes(), () -> printEncoded(encoded));
     }
 
-    private void send(int bytes, Supplier<A> message) {
+    private ByteBuf printEncoded(ByteBuf message) {
+        return print(getMethodDescriptor().parseResponse(new ByteBufInputStream(message)));
+    }
+
+    @Override
+    public void beginMessage(int length) {
+        messageBytes = length;
+        partBytes = 0;
+    }
+
+    /** Prints each part as a message, and joins the arrays with which they end. */
+    @Override
+    public void sendPart(byte[] part) {
+        boolean first = partBytes == 0;
+        partBytes += part.length;
+        boolean last = partBytes == messageBytes;
+        send(part.length, () -> {
+            ByteBuf json = printEncoded(Unpooled.wrappedBuffer(part));
+            if (!first) {
+                json.readerIndex(json.bytesBefore((byte) '[')).setByte(json.readerIndex(), ',');
+            }
+            // In one piece, because the event loop would otherwise copy each slice that spans two.
+            return Unpooled.copiedBuffer(
+                    last ? json : json.writerIndex(json.indexOf(json.writerIndex(), 0, (byte) ']')));
+        });
+    }
+
+    private void send(int bytes, Supplier<ByteBuf> message) {
         counts().sent(bytes);
         if (unprinted.isEmpty() && bytes <= SMALL_RESPONSE_BYTES) {
-            write(200, print(message.get()));
+            write(200, message.get());
             return;
         }
         unprinted.add(message);
@@ -188,9 +220,7 @@ final class JsonCall<Q, A> extends ServiceCall<Q, A> {
     }
 
     private void printNext() {
-        Supplier<A> message = unprinted.element();
-        CompletableFuture.supplyAsync(() -> print(message.get()), PRINTERS)
-                .whenCompleteAsync(this::printed, eventLoop());
+        CompletableFuture.supplyAsync(unprinted.element(), PRINTERS).whenCompleteAsync(this::printed, eventLoop());
     }
 
     /** Thread-safe. */

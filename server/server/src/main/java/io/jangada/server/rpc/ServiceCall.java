@@ -36,6 +36,7 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
     private boolean ended;
     private boolean cancelled;
     private boolean endCounted;
+    private volatile boolean onlyReads;
 
     ServiceCall(Exchange exchange, ServerMethodDefinition<Q, A> definition, CallRules rules) {
         this.exchange = exchange;
@@ -189,10 +190,15 @@ abstract class ServiceCall<Q, A> extends ServerCall<Q, A> implements IncomingCal
         }
     }
 
+    @Override
+    public final void onlyReads() {
+        onlyReads = true;
+    }
+
     /** A single request that has been passed on may have taken effect, so its client must not get a rejection. */
     @Override
     public final void revoked(ServerError error) {
-        if (service == null || !hasOneRequest()) {
+        if (service == null || !hasOneRequest() || onlyReads) {
             end(error.status());
         }
     }

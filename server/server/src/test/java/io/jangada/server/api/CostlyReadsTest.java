@@ -64,8 +64,10 @@ class CostlyReadsTest {
             .setRangeEnd(bytes("a0"))
             .build();
     private static final RangeRequest FIRST = ALL.toBuilder().setLimit(1).build();
-    private static final RangeRequest SORTED =
-            FIRST.toBuilder().setSortTarget(RangeRequest.SortTarget.VALUE).build();
+    private static final RangeRequest SORTED = FIRST.toBuilder()
+            .setSortTarget(RangeRequest.SortTarget.VALUE)
+            .setSortOrder(RangeRequest.SortOrder.ASCEND)
+            .build();
 
     private final CountDownLatch released = new CountDownLatch(1);
     private final AtomicInteger valuesRead = new AtomicInteger();

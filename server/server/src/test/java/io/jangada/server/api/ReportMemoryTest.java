@@ -26,12 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The large responses of the metrics and of the console wait for the budget of the clients. */
+/** The large responses of the console wait for the budget of the clients. */
 class ReportMemoryTest {
     private final ClientBudget budget = new ClientBudget(64 << 20);
 
     @ParameterizedTest
-    @CsvSource({"GET,/metrics", "GET,/console/uplot.js", "POST,/console/api/load", "POST,/console/api/slow"})
+    @CsvSource({"GET,/console/uplot.js", "POST,/console/api/load", "POST,/console/api/slow"})
     void aLargeResponseWaitsForMemoryButAHealthCheckDoesNot(String method, String path) throws Exception {
         try (TestPort parts = new TestPort(budget);
                 ClientPort port = withConsole(parts.backend())) {

@@ -218,12 +218,11 @@ class ServicesTest {
     }
 
     @Test
-    void aDeletionThatIsTooLargeForTheDiskGetsAdvice() {
+    void aFullDiskHasExactlyTheTextOfEtcd() {
+        DeleteRangeRequest deletion =
+                DeleteRangeRequest.newBuilder().setKey(WRITE.getKey()).build();
         port.node().failNext(new OverloadedException(OverloadedException.Limit.SPACE, "no room"));
-        assertThatThrownBy(() -> kv.deleteRange(DeleteRangeRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("a"))
-                        .build()))
-                .hasMessageContainingAll("mvcc: database space exceeded", "smaller range", "compact");
+        assertError(() -> kv.deleteRange(deletion), "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
         port.node().failNext(new OverloadedException(OverloadedException.Limit.SPACE, "no room"));
         assertError(() -> kv.put(WRITE), "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
     }

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class ConnectionLimitTest {
                 exchange.respond(Response.json(200, "{}"));
                 return Exchange.Listener.NONE;
             },
-            new ClientBudget(128 << 10));
+            new ClientBudget(96 << 10));
 
     private Socket connect(byte... address) throws IOException {
         Socket socket =
@@ -38,7 +39,12 @@ class ConnectionLimitTest {
     }
 
     private static String get(Socket socket) throws IOException {
-        socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        return get(socket, "/");
+    }
+
+    private static String get(Socket socket, String path) throws IOException {
+        socket.getOutputStream()
+                .write(("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
         return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
     }
 
@@ -62,6 +68,25 @@ class ConnectionLimitTest {
             assertThat(get(other)).isEqualTo("HTTP/1.1 200");
         }
         assertThat(answerAfterClosing()).isEqualTo("HTTP/1.1 200");
+    }
+
+    @Test
+    void idleConnectionsCannotLockOutHealthChecksAndMetrics() throws IOException {
+        List<Socket> idle = new ArrayList<>();
+        try {
+            while (idle.size() < 100) {
+                idle.add(connect(ONE));
+            }
+            for (String path : List.of("/health", "/metrics", "/readyz/data_corruption", "/v3/kv/range")) {
+                try (Socket socket = connect(ONE)) {
+                    assertThat(get(socket, path)).endsWith(path.startsWith("/v3") ? "503" : "200");
+                }
+            }
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
     }
 
     /** The server notices the end of a connection soon. */

@@ -7,6 +7,7 @@ import io.jangada.kv.model.KvError;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Tests the complete table of status codes and texts, which clients compare. */
@@ -57,11 +58,13 @@ class ServerErrorTest {
                 ServerError.REPAIRING,
                 "UNAVAILABLE etcdserver: this member is repairing its damaged store. Use another member, or repeat"
                         + " later");
+        table.put(ServerError.INDEX_FULL, "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
         table.put(
-                ServerError.INDEX_FULL,
-                "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded: the index of keys fills its memory, a"
-                        + " third of the smallest heap of all members. Delete keys and compact, remove leases, users"
-                        + " or roles, or raise the heap (-Xmx in JANGADA_JAVA_OPTS)");
+                ServerError.RESTORING,
+                "UNAVAILABLE etcdserver: this member is restoring a snapshot. Use another member, or repeat later");
+        table.put(
+                ServerError.WATCH_INTERRUPTED,
+                "UNAVAILABLE etcdserver: the events of a revision changed while they were sent. Watch again");
         return table;
     }
 
@@ -78,13 +81,9 @@ class ServerErrorTest {
         table.put(ServerError.TOO_MANY_REQUESTS, "RESOURCE_EXHAUSTED etcdserver: too many requests");
         table.put(ServerError.NO_SPACE, "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
         table.put(
-                ServerError.NO_SPACE_TO_DELETE,
-                "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded: deleted data needs space until the next"
-                        + " compaction. Delete a smaller range, compact, and repeat");
-        table.put(
                 ServerError.CANNOT_DEFRAGMENT,
-                "RESOURCE_EXHAUSTED etcdserver: the disk of this member has too little free space to rewrite the store;"
-                        + " free some, or compact, and repeat");
+                "RESOURCE_EXHAUSTED etcdserver: the disk of this member has too little free space to rewrite the store,"
+                        + " or a backup keeps the data; free some space, or wait for the backup, and repeat");
         table.put(
                 ServerError.OLD_MEMBERS,
                 "UNAVAILABLE etcdserver: leases need a cluster in which all members run this version or a newer one."
@@ -115,7 +114,6 @@ class ServerErrorTest {
                 "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader");
         table.put(ServerError.DEADLINE_EXCEEDED, "DEADLINE_EXCEEDED context deadline exceeded");
         addErrorsOfLearners(table);
-        addErrorOfLargeCommands(table);
         table.put(ServerError.NOT_LEADER, "FAILED_PRECONDITION etcdserver: not leader");
         table.put(ServerError.BAD_TRANSFEREE, "FAILED_PRECONDITION etcdserver: bad leader transferee");
         table.put(
@@ -126,11 +124,12 @@ class ServerErrorTest {
         table.forEach((error, text) -> assertThat(text(error.status())).isEqualTo(text));
     }
 
-    private static void addErrorOfLargeCommands(Map<ServerError, String> table) {
-        table.put(
-                ServerError.OLD_MEMBERS_WITHOUT_LARGE_COMMANDS,
-                "INVALID_ARGUMENT etcdserver: request is too large: above 2 MiB, all members must have started with"
-                        + " this version or a newer one. Start or upgrade the other members, and repeat");
+    @Test
+    void noTextIsAnotherOneWithAnAddition() {
+        for (ServerError known : ServerError.values()) {
+            assertThat(ServerError.values())
+                    .noneMatch(other -> other.text().matches(Pattern.quote(known.text()) + "[:.].*"));
+        }
     }
 
     private static void addErrorsOfLearners(Map<ServerError, String> table) {

@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.jangada.kv.model.RangeScan;
 import io.jangada.server.api.call.StreamedRange.Framing;
 import io.jangada.server.api.message.EtcdHeaders;
-import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ClientBudget.Use;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.Limit;
@@ -131,7 +130,7 @@ public final class StoreReads {
         private long chargedBytes;
 
         Read(UnaryCall<?> call, Consumer<Read> attempt) {
-            call.enter(CallStage.READ);
+            call.readsResponse();
             this.call = call;
             this.attempt = attempt;
         }

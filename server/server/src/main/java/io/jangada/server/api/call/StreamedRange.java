@@ -111,16 +111,9 @@ public final class StreamedRange {
         private long largestPair;
 
         void add(KeyValue withoutValue, int valueBytes) {
-            int pair = fieldBytes(ResponseEncoder.keyValue(withoutValue).getSerializedSize() + fieldBytes(valueBytes));
+            int pair = ResponseEncoder.pairBytes(withoutValue, valueBytes);
             bytes += pair;
             largestPair = Math.max(largestPair, pair);
-        }
-
-        /**
-         * A field with a number below 16 has a tag of one byte, its length and its content. An empty one is omitted.
-         */
-        private static int fieldBytes(int contentBytes) {
-            return contentBytes == 0 ? 0 : 1 + CodedOutputStream.computeUInt32SizeNoTag(contentBytes) + contentBytes;
         }
     }
 

@@ -123,6 +123,14 @@ public final class UnaryCall<T extends MessageLite> extends TimedCall {
         executed = true;
     }
 
+    /** Records that only the reading of the response is left. Thread-safe. */
+    void readsResponse() {
+        enter(CallStage.READ);
+        if (!executed) {
+            context.onlyReads();
+        }
+    }
+
     /** Records that the request has changed keys. Every later error says so. Call this on the event loop. */
     public void applied(long revision) {
         executed();

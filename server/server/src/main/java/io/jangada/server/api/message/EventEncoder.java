@@ -1,8 +1,11 @@
 package io.jangada.server.api.message;
 
+import com.google.protobuf.CodedOutputStream;
 import io.jangada.etcd.mvcc.Event;
 import io.jangada.etcd.rpc.WatchResponse;
+import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.WatchEvent;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,10 +20,10 @@ public final class EventEncoder {
     private static final byte[] CONTINUED =
             WatchResponse.newBuilder().setFragment(true).build().toByteArray();
     private static final int KEPT_RESULTS = 32;
-    private static final int MAX_KEPT_BYTES = 256 << 10;
 
-    /** Each result has one possible slot, where it replaces the previous result. */
-    private final AtomicReferenceArray<@Nullable Encoded> kept = new AtomicReferenceArray<>(KEPT_RESULTS);
+    /** Each result has one possible slot, where it replaces the previous result. No budget counts them. */
+    private final AtomicReferenceArray<@Nullable WeakReference<Encoded>> kept =
+            new AtomicReferenceArray<>(KEPT_RESULTS);
 
     /**
      * The options of a watch that affect the encoded events.
@@ -35,6 +38,18 @@ public final class EventEncoder {
         boolean includes(WatchEvent event) {
             return event.deletion() ? deletions : puts;
         }
+
+        /** Returns the length of an event in a response, as a {@link io.jangada.kv.watch.Watch.EventSize}. */
+        public long bytesOf(WatchEvent event, int valueBytes, int previousValueBytes) {
+            if (!includes(event)) {
+                return 0;
+            }
+            KeyValue previous = event.prevKv();
+            int type = event.deletion() ? CodedOutputStream.computeEnumSize(Event.TYPE_FIELD_NUMBER, 1) : 0;
+            return ResponseEncoder.fieldBytes(type
+                    + ResponseEncoder.pairBytes(event.kv(), valueBytes)
+                    + (previous == null ? 0 : ResponseEncoder.pairBytes(previous, previousValueBytes)));
+        }
     }
 
     private record Encoded(List<WatchEvent> events, Format format, List<byte[]> fragments) {}
@@ -46,18 +61,13 @@ public final class EventEncoder {
      */
     public List<byte[]> encode(List<WatchEvent> events, Format format) {
         int slot = System.identityHashCode(events.get(0)) % KEPT_RESULTS;
-        Encoded last = kept.get(slot);
+        WeakReference<Encoded> reference = kept.get(slot);
+        Encoded last = reference == null ? null : reference.get();
         if (last != null && last.format().equals(format) && last.events().equals(events)) {
             return last.fragments();
         }
         List<byte[]> fragments = fragments(events, format);
-        long bytes = 0;
-        for (WatchEvent event : events) {
-            bytes += event.sizeBytes();
-        }
-        if (bytes <= MAX_KEPT_BYTES) {
-            kept.set(slot, new Encoded(events, format, fragments));
-        }
+        kept.set(slot, new WeakReference<>(new Encoded(events, format, fragments)));
         return fragments;
     }
 

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.kv.model.KvException;
+import io.jangada.kv.mvcc.View.IndexReleasedException;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.net.Charge;
 import io.jangada.server.net.ExplainedException;
@@ -62,6 +63,9 @@ public final class GrpcErrors {
         }
         if (failure instanceof UnknownEnumValueException unknown) {
             return Status.INVALID_ARGUMENT.withDescription(unknown.getMessage());
+        }
+        if (failure instanceof IndexReleasedException) {
+            return ServerError.RESTORING.status();
         }
         if (DamageWatch.damageOf(failure).isPresent()) {
             return ServerError.DAMAGED.status();

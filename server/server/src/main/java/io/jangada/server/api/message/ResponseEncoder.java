@@ -1,5 +1,6 @@
 package io.jangada.server.api.message;
 
+import com.google.protobuf.CodedOutputStream;
 import io.jangada.etcd.mvcc.KeyValue;
 import io.jangada.etcd.rpc.CompactionResponse;
 import io.jangada.etcd.rpc.DeleteRangeResponse;
@@ -100,5 +101,15 @@ public final class ResponseEncoder {
                 .setValue(ByteStrings.of(kv.value()))
                 .setLease(kv.lease())
                 .build();
+    }
+
+    /** Returns the length of a field with a pair whose empty value has this length instead. */
+    public static int pairBytes(io.jangada.kv.model.KeyValue withoutValue, int valueBytes) {
+        return fieldBytes(keyValue(withoutValue).getSerializedSize() + fieldBytes(valueBytes));
+    }
+
+    /** A field with a number below 16 has a tag of one byte, its length and its content. An empty one is omitted. */
+    static int fieldBytes(int contentBytes) {
+        return contentBytes == 0 ? 0 : 1 + CodedOutputStream.computeUInt32SizeNoTag(contentBytes) + contentBytes;
     }
 }

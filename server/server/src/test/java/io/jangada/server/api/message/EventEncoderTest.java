@@ -7,6 +7,7 @@ import io.jangada.etcd.rpc.WatchResponse;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
 import io.jangada.kv.model.WatchEvent;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,8 +40,10 @@ class EventEncoderTest {
 
     @Test
     void watchesWithTheSameEventsShareTheirBytes() {
-        byte[] encoded = encoder.encode(List.of(first, last), ALL).get(0);
-        assertThat(encoder.encode(List.of(first, last), ALL).get(0)).isSameAs(encoded);
+        // The result is weakly referenced. After a collection, the few objects of this test cause no other.
+        System.gc();
+        List<byte[]> encoded = encoder.encode(List.of(first, last), ALL);
+        assertThat(encoder.encode(List.of(first, last), ALL)).isSameAs(encoded);
     }
 
     @Test
@@ -62,10 +65,11 @@ class EventEncoderTest {
     }
 
     @Test
-    void largeEventsAreNotKeptEvenIfAFilterDropsThem() {
+    void theEncoderKeepsNoResultAlive() {
         EventEncoder.Format deletions = new EventEncoder.Format(false, true, Long.MAX_VALUE);
-        List<WatchEvent> events = List.of(event(false, "a", 1 << 20), deletion);
-        byte[] encoded = encoder.encode(events, deletions).get(0);
-        assertThat(encoder.encode(events, deletions).get(0)).isEqualTo(encoded).isNotSameAs(encoded);
+        WeakReference<byte[]> encoded =
+                new WeakReference<>(encoder.encode(List.of(deletion), deletions).get(0));
+        System.gc();
+        assertThat(encoded.get()).isNull();
     }
 }
