@@ -1,5 +1,6 @@
 package io.jangada.cli;
 
+import io.jangada.cli.offline.BumpOptions;
 import io.jangada.cli.pod.FirstBackup;
 import io.jangada.cli.pod.PodFolder;
 import io.jangada.cli.pod.PodName;

@@ -1,10 +1,8 @@
 package io.jangada.cli;
 
-import io.jangada.cli.output.StandardOutput;
-import io.jangada.server.config.ConfigException;
-import io.jangada.server.data.BackupFile;
-import java.io.PrintWriter;
-import java.nio.file.Path;
+import io.jangada.cli.offline.SnapshotConvertCommand;
+import io.jangada.cli.offline.SnapshotRestoreCommand;
+import io.jangada.cli.offline.SnapshotStatusCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -33,25 +31,5 @@ final class SnapshotCommand extends CommandGroup {
                 .addSubcommand("status", new SnapshotStatusCommand())
                 .addSubcommand("convert", new SnapshotConvertCommand())
                 .addSubcommand("restore", SnapshotRestoreCommand.commandLine());
-    }
-
-    /**
-     * Returns the writer for the report of a command that writes a backup to this file.
-     *
-     * @throws ConfigException if the backup would go to a terminal
-     */
-    static PrintWriter reportWriter(Path file, PrintWriter out, PrintWriter err) {
-        if (!BackupFile.isStandardStream(file)) {
-            return out;
-        }
-        if (StandardOutput.isTerminal()) {
-            throw new ConfigException(
-                    "Cannot write a backup to a terminal. Redirect the standard output, or name a file instead of -.");
-        }
-        return err;
-    }
-
-    static String outputName(Path file) {
-        return BackupFile.isStandardStream(file) ? "standard output" : file.toString();
     }
 }

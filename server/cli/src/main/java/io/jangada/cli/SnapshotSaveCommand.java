@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.cli.client.BackupStream;
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.output.BackupReport;
+import io.jangada.cli.output.BackupTarget;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.server.client.CallProblem;
@@ -13,6 +14,7 @@ import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.BackupInfo;
+import io.jangada.server.etcdfile.Progress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -55,21 +57,21 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        PrintWriter report = SnapshotCommand.reportWriter(file, out(), err());
+        PrintWriter report = BackupTarget.reportWriter(file, out(), err());
         BackupInfo info = save(endpoint());
         if (isJson()) {
             report.println(BackupReport.json(info));
         } else {
             report.println("Saved revision " + info.header().revision() + " with "
                     + info.state().keys() + " keys, " + info.fileBytes() + " bytes, in "
-                    + SnapshotCommand.outputName(file));
+                    + BackupTarget.outputName(file));
         }
         return ExitCode.OK;
     }
 
     private BackupInfo save(ServerEndpoint endpoint) {
         try {
-            return new BackupFile(file).save(() -> BackupStream.open(endpoint), overwrite);
+            return new BackupFile(file, Progress.NONE, System.out).save(() -> BackupStream.open(endpoint), overwrite);
         } catch (IOException e) {
             throw new ClientException(ClientException.Kind.FAILED, String.valueOf(e.getMessage()));
         }

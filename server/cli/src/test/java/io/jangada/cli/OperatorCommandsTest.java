@@ -57,7 +57,8 @@ class OperatorCommandsTest {
 
     @Test
     void aTransactionIsReadFromStandardInputAndItsHistoryIsCompacted() throws Exception {
-        try (TestCluster unused = start()) {
+        TestCluster cluster = start();
+        try (cluster) {
             String input = """
                     create("a b") = "0"
                     lease("a b") != "ff"
@@ -87,7 +88,8 @@ class OperatorCommandsTest {
 
     @Test
     void usersAndRolesAreManaged() throws Exception {
-        try (TestCluster unused = start()) {
+        TestCluster cluster = start();
+        try (cluster) {
             assertThat(run(1, "", "auth enable")).contains("jangada user add root");
             assertThat(run(2, "", "user add root")).contains("--interactive=false");
             assertThat(run(2, "\n", "user add root --interactive=false")).contains("password is empty");
@@ -120,12 +122,14 @@ class OperatorCommandsTest {
     @Test
     void backupsPassThroughPipesAndGzip() throws Exception {
         byte[] own;
-        try (TestCluster unused = start()) {
+        TestCluster cluster = start();
+        try (cluster) {
             run("put a 1");
             run("user add app --no-password");
             own = standardOutput(new byte[0], "snapshot", "save", "-", endpoints);
         }
-        String passwords = Files.writeString(folder.resolve("passwords"), "app:secret \n").toString();
+        String passwords =
+                Files.writeString(folder.resolve("passwords"), "app:secret \n").toString();
         byte[] etcd = standardOutput(gzip(own), "snapshot", "convert", "--to=etcd", "--passwords", passwords, "-", "-");
         assertThat(terminal.err.toString()).contains("ends with a blank", etcd.length + " bytes, to standard output");
         for (byte[] backup : List.of(own, etcd)) {
@@ -177,8 +181,11 @@ class OperatorCommandsTest {
             terminal.succeeds("certs", "add", "n1", "--host=127.0.0.1", "--dir=" + certificates);
         }
         try (TestCluster cluster = new TestCluster(folder, 1, tls ? certificates : null)) {
-            endpoints = "--insecure-skip-tls-verify --endpoints=" + cluster.peerUrl(0).replaceFirst("https?", scheme);
-            assertThat(run(ExitCode.UNREACHABLE, "", "put a 1")).contains("peer port").doesNotContain("ALPN");
+            endpoints = "--insecure-skip-tls-verify --endpoints="
+                    + cluster.peerUrl(0).replaceFirst("https?", scheme);
+            assertThat(run(ExitCode.UNREACHABLE, "", "put a 1"))
+                    .contains("peer port")
+                    .doesNotContain("ALPN");
         }
     }
 

@@ -7,8 +7,7 @@ import java.util.Map;
 
 /** Remedies for the errors of etcd's API. The server cannot add them, because clients compare the exact text. */
 public final class ErrorAdvice {
-    private static final String NO_SPACE =
-            """
+    private static final String NO_SPACE = """
             The index of keys, a disk or the quota is full. 'jangada status' shows which, and the current revision.
             To free space:
               1. jangada del KEY --prefix    (if this is rejected too, delete smaller ranges and compact after each)

@@ -24,6 +24,7 @@ public final class BackupReport {
                     case ETCD_BACKUP -> "a server, in the format of etcd";
                     case ETCD_DATABASE -> "the data folder of an etcd member";
                 });
+        table.row("memory", info.memory().text());
         return table;
     }
 
@@ -40,6 +41,8 @@ public final class BackupReport {
             json.name("raftTerm").value(header.term());
             json.name("cluster_id").value(JsonLine.unsigned(header.cluster().value()));
             json.name("member_id").value(JsonLine.unsigned(header.member().value()));
+            json.name("indexBytes").value(info.memory().indexBytes());
+            json.name("memoryBytes").value(info.memory().serverBytes());
             json.endObject();
         });
     }

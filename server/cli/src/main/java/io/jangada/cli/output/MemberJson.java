@@ -27,6 +27,8 @@ public final class MemberJson {
         json.name("appliedIndex").value(state.getAppliedIndex());
         json.name("snapshotIndex").value(state.getSnapshotIndex());
         json.name("version").value(state.getVersion());
+        json.name("indexBytes").value(state.getIndexBytes());
+        json.name("indexLimitBytes").value(state.getIndexLimitBytes());
         membership(json, state.getMembership());
         json.endObject();
     }

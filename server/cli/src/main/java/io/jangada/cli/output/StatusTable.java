@@ -37,12 +37,13 @@ public final class StatusTable {
                 "revision",
                 "size",
                 "version",
+                "index",
                 "problems");
         for (String endpoint : endpoints) {
             StatusResponse answer = answers.get(endpoint);
             if (answer == null) {
                 String problem = String.valueOf(problems.get(endpoint));
-                table.row(endpoint, "-", "-", "-", "-", "-", "-", "-", "-", "-", "-", problem);
+                table.row(endpoint, "-", "-", "-", "-", "-", "-", "-", "-", "-", "-", "-", problem);
                 continue;
             }
             StateResponse state = states.getOrDefault(endpoint, StateResponse.getDefaultInstance());
@@ -59,6 +60,9 @@ public final class StatusTable {
                     Long.toString(answer.getHeader().getRevision()),
                     size(answer.getDbSize()),
                     state.getVersion().isEmpty() ? "-" : state.getVersion(),
+                    state.getIndexLimitBytes() == 0
+                            ? "-"
+                            : 100 * state.getIndexBytes() / state.getIndexLimitBytes() + " % full",
                     problems.getOrDefault(
                             endpoint,
                             answer.getErrorsCount() == 0 ? "none" : String.join("; ", answer.getErrorsList())));

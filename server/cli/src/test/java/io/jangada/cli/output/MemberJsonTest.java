@@ -66,7 +66,7 @@ class MemberJsonTest {
             .build();
     private static final String STATE_JSON = "{" + HEADER_JSON + ",\"role\":\"LEADER\",\"leader\":18446744073709551615,"
             + "\"firstIndex\":1,\"lastIndex\":9,\"commitIndex\":8,\"appliedIndex\":7,\"snapshotIndex\":0,"
-            + "\"version\":\"0.4.0\"," + MEMBERSHIP_JSON + "}";
+            + "\"version\":\"0.4.0\",\"indexBytes\":0,\"indexLimitBytes\":0," + MEMBERSHIP_JSON + "}";
 
     @Test
     void aStateHasAllFields() {

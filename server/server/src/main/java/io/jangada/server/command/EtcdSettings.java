@@ -2,8 +2,10 @@ package io.jangada.server.command;
 
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.ConfigReader;
+import io.jangada.server.config.DefaultFolder;
 import io.jangada.server.config.GoDuration;
 import io.jangada.server.config.LogSettings;
+import io.jangada.server.config.MemberName;
 import io.jangada.server.config.NearestName;
 import io.jangada.server.config.OddCharacter;
 import io.jangada.server.config.ServerConfig;
@@ -11,6 +13,7 @@ import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
 import io.jangada.server.config.YamlEntry;
 import io.jangada.server.config.YamlFile;
+import io.jangada.server.data.IdentityFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +94,9 @@ final class EtcdSettings {
     }
 
     private ServerConfig finish() {
-        addDefault(Setting.DATA_DIR, value(Setting.NAME) + ".etcd");
+        if (settings.get(Setting.DATA_DIR).isEmpty() && MemberName.isValid(value(Setting.NAME))) {
+            addDefault(Setting.DATA_DIR, DefaultFolder.of(Path.of(""), value(Setting.NAME), DefaultFolder.ETCD, true));
+        }
         if (settings.get(Setting.HEARTBEAT_INTERVAL).isPresent()) {
             // The interval was chosen for the default timeout of etcd.
             addDefault(Setting.ELECTION_TIMEOUT, "1000");
@@ -107,6 +112,10 @@ final class EtcdSettings {
                             retention, values(retention, given.place()).revisions(given.value()), given.place()));
         }
         ServerConfig config = ConfigReader.read(null, settings, Map.of());
+        if (settings.get(Setting.BACKUP_FORMAT).isEmpty() && !new IdentityFile(config.dataDir()).keepsBackupFormat()) {
+            addDefault(Setting.BACKUP_FORMAT, "etcd");
+            config = ConfigReader.read(null, settings, Map.of());
+        }
         boolean restart = Files.exists(config.dataDir().resolve(ServerConfig.IDENTITY_FILE));
         others.forEach(other -> judge(other, restart));
         logLines.forEach(Runnable::run);

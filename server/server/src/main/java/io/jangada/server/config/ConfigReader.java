@@ -84,7 +84,11 @@ public final class ConfigReader {
         List<HttpUrl> listenPeers = urls(Setting.LISTEN_PEER_URLS, HttpUrl::parseInput);
         requireDistinct(listeners, listenPeers);
         Path dataDir = parse(
-                Setting.DATA_DIR, given(Setting.DATA_DIR) ? text(Setting.DATA_DIR) : name + ".jangada", this::path);
+                Setting.DATA_DIR,
+                given(Setting.DATA_DIR)
+                        ? text(Setting.DATA_DIR)
+                        : DefaultFolder.of(Path.of(""), name, DefaultFolder.JANGADA, !offline),
+                this::path);
         boolean moved = tls.isTrue(Setting.MEMBERS_MOVED);
         if (moved && !given(Setting.INITIAL_CLUSTER)) {
             throw invalid(Setting.MEMBERS_MOVED, "the new peer URLs are missing. Set them with --initial-cluster");

@@ -19,8 +19,8 @@ public record ConsoleSettings(boolean enabled, boolean withoutAuth, Set<String> 
     }
 
     /**
-     * Returns {@code localhost}, the hosts of the server's own URLs, and the names in a list, each with and without
-     * a final dot.
+     * Returns {@code localhost}, the hosts of the server's own URLs, and the names in a list, each with and without a
+     * final dot.
      *
      * @param names host names, separated by commas
      * @throws IllegalArgumentException if a part is not a host name

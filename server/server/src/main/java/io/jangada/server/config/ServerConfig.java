@@ -34,6 +34,9 @@ public record ServerConfig(
     /** The file in the data folder that the first start creates. */
     public static final String IDENTITY_FILE = "MEMBER";
 
+    /** The subfolder of a data folder while a restore fills it. */
+    public static final String RESTORING = "restoring.tmp";
+
     /** The settings that say what the list of {@code members} means. */
     public record StartMode(boolean joins, boolean membersMoved) {}
 

@@ -2,6 +2,7 @@ package io.jangada.server.data;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.kv.StateSummary;
 import io.jangada.server.etcdfile.EtcdExport;
@@ -10,10 +11,12 @@ import io.jangada.server.etcdfile.Progress;
 import io.jangada.server.etcdfile.Scratch;
 import io.jangada.storage.disk.RealDisk;
 import java.io.BufferedInputStream;
+import java.io.FileInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -27,6 +30,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +52,19 @@ public final class BackupFile {
     private final Path part;
     private final Progress progress;
     private final boolean standardStream;
+    private final @Nullable PrintStream standardOutput;
 
     public BackupFile(Path file) {
         this(file, Progress.NONE);
     }
 
     public BackupFile(Path file, Progress progress) {
+        this(file, progress, null);
+    }
+
+    /** @param standardOutput receives a backup with the name {@code -}; null if none is written */
+    public BackupFile(Path file, Progress progress, @Nullable PrintStream standardOutput) {
+        this.standardOutput = standardOutput;
         this.progress = progress;
         this.standardStream = isStandardStream(file);
         this.file = file.toAbsolutePath();
@@ -84,7 +95,7 @@ public final class BackupFile {
         }
         String name = "the backup";
         Path scratch = temporaryFolder();
-        try (InputStream sent = new CopyingStream(source.open(), new BackupOutput())) {
+        try (InputStream sent = new CopyingStream(source.open(), new BackupOutput(requireNonNull(standardOutput)))) {
             return new BackupInput(sent, name)
                     .read(scratch, in -> BackupInfo.read(in, name), copy -> verifyOfEtcd(copy, name, scratch));
         }
@@ -111,7 +122,11 @@ public final class BackupFile {
                 return result;
             } catch (InUseException e) {
                 throw e;
-            } catch (IOException | RuntimeException | Error e) {
+            } catch (IOException e) {
+                deletePart(e);
+                String message = FileErrors.explained(String.valueOf(e.getMessage()), e);
+                throw message.equals(e.getMessage()) ? e : new IOException(message, e);
+            } catch (RuntimeException | Error e) {
                 deletePart(e);
                 throw e;
             }
@@ -138,7 +153,7 @@ public final class BackupFile {
             throw new IOException(
                     "cannot save the backup: the folder " + part.getParent() + " does not exist. Create it first", e);
         } catch (IOException e) {
-            throw new IOException("cannot write " + part + ": " + e.getMessage(), e);
+            throw new IOException(FileErrors.explained("cannot write " + part + ": " + e.getMessage(), e), e);
         }
     }
 
@@ -247,7 +262,7 @@ public final class BackupFile {
     public Converted saveForEtcd(BackupFile source, Map<String, String> passwords, boolean overwrite)
             throws IOException {
         if (standardStream) {
-            BackupOutput out = new BackupOutput();
+            BackupOutput out = new BackupOutput(requireNonNull(standardOutput));
             return export(source, passwords, temporaryFolder(), out, out::bytes);
         }
         return write(
@@ -284,6 +299,13 @@ public final class BackupFile {
         if (standardStream) {
             return new BackupInput(System.in, inputName()).read(scratch, ofJangada, ofEtcd);
         }
+        if (Files.exists(file)
+                && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+            // A named pipe, as from the shell's <(…), has no positions.
+            try (InputStream pipe = new FileInputStream(file.toFile())) {
+                return new BackupInput(pipe, inputName()).read(scratch, ofJangada, ofEtcd);
+            }
+        }
         try (FileChannel channel = read()) {
             if (BackupInput.isCompressed(channel)) {
                 return new BackupInput(stream(channel), inputName()).read(scratch, ofJangada, ofEtcd);
@@ -297,14 +319,14 @@ public final class BackupFile {
         if (Files.isRegularFile(database)) {
             throw new IOException(file + " is a data folder of etcd. Name its file " + database);
         }
-        if (!Files.isRegularFile(file)) {
-            throw new IOException("there is no file " + file);
+        if (Files.isDirectory(file) || Files.notExists(file)) {
+            throw new IOException("there is no file " + file + ". Correct the path");
         }
-        EtcdBackup.requireStopped(file);
         try {
+            EtcdBackup.requireStopped(file);
             return FileChannel.open(file, StandardOpenOption.READ);
         } catch (IOException e) {
-            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+            throw new IOException(FileErrors.explained("cannot read " + file + ": " + e.getMessage(), e), e);
         }
     }
 

@@ -23,7 +23,8 @@ public record BackupInfo(
         long fingerprint,
         long fileBytes,
         Format format,
-        List<String> notes) {
+        List<String> notes,
+        MemoryNeed memory) {
 
     /** The kinds of files that contain a state. */
     public enum Format {
@@ -33,31 +34,26 @@ public record BackupInfo(
         ETCD_DATABASE
     }
 
-    /** Describes a backup in the format of Jangada. */
-    public BackupInfo(BackupHeader header, StateSummary state, long contentBytes, long fingerprint, long fileBytes) {
-        this(header, state, contentBytes, fingerprint, fileBytes, Format.JANGADA, List.of());
-    }
-
     /**
      * Reads and checks a backup to its end.
      *
      * @throws IOException if the backup is invalid; the message contains the file and the offset
      */
     public static BackupInfo read(InputStream source, String file) throws IOException {
-        return read(source, file, (header, content) -> StateSummary.read(content));
+        return read(source, file, (header, content, sum) -> StateSummary.read(content, sum));
     }
 
     /** Reads a backup like {@link #read(InputStream, String)} and passes its records to the receiver. */
     static BackupInfo readRecords(InputStream source, String file, BiConsumer<byte[], byte[]> receiver)
             throws IOException {
-        return read(source, file, (header, content) -> StateSummary.read(content, receiver));
+        return read(source, file, (header, content, sum) -> StateSummary.read(content, sum.andThen(receiver)));
     }
 
     /** Reads a backup like {@link #read(InputStream, String)} and passes the state in it to the target. */
     public static BackupInfo restore(InputStream source, String file, Target target) throws IOException {
-        return read(source, file, (header, content) -> {
+        return read(source, file, (header, content, sum) -> {
             AtomicReference<@Nullable StateSummary> summary = new AtomicReference<>();
-            target.take(header, out -> summary.set(StateSummary.read(new CopyingStream(content, out))));
+            target.take(header, out -> summary.set(StateSummary.read(new CopyingStream(content, out), sum)));
             StateSummary read = summary.get();
             if (read == null) {
                 throw new IllegalStateException("the target has not read the state in " + file);
@@ -74,15 +70,16 @@ public record BackupInfo(
 
     @FunctionalInterface
     private interface Reading {
-        StateSummary read(BackupHeader header, InputStream content) throws IOException;
+        StateSummary read(BackupHeader header, InputStream content, BiConsumer<byte[], byte[]> sum) throws IOException;
     }
 
     private static BackupInfo read(InputStream source, String file, Reading reading) throws IOException {
         BackupReader reader = new BackupReader(source, file);
         BackupHeader header = reader.header();
+        MemoryNeed.Sum memory = new MemoryNeed.Sum();
         StateSummary state;
         try {
-            state = reading.read(header, reader);
+            state = reading.read(header, reader, memory::add);
         } catch (BackupFormatException e) {
             throw e;
         } catch (IOException e) {
@@ -97,6 +94,14 @@ public record BackupInfo(
                     BackupHeader.INDEX_AT,
                     "index, term or revision in the header differ from those of the state");
         }
-        return new BackupInfo(header, state, reader.contentBytes(), reader.fingerprint(), reader.position());
+        return new BackupInfo(
+                header,
+                state,
+                reader.contentBytes(),
+                reader.fingerprint(),
+                reader.position(),
+                Format.JANGADA,
+                List.of(),
+                memory.result());
     }
 }

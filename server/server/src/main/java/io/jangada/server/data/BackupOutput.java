@@ -6,8 +6,12 @@ import java.io.PrintStream;
 
 /** The standard output as the target of a backup. Unlike {@code System.out}, it throws if a write fails. */
 final class BackupOutput extends OutputStream {
-    private final PrintStream out = System.out;
+    private final PrintStream out;
     private long bytes;
+
+    BackupOutput(PrintStream out) {
+        this.out = out;
+    }
 
     /** Returns the number of bytes written. */
     long bytes() {

@@ -4,14 +4,25 @@ import io.jangada.api.internal.PrivateFiles;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +37,8 @@ final class DataFolder implements AutoCloseable {
             "raft/raft.db", "Consul, Nomad or Vault",
             "version-2", "ZooKeeper");
 
-    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|RAISING|RESTORED|raft|kv";
+    private static final String ROOT = "root";
+    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|RAISING|RESTORED|raft|kv|restoring\\.tmp";
 
     private final Path path;
     private final FileChannel lockFile;
@@ -41,6 +53,7 @@ final class DataFolder implements AutoCloseable {
         FileChannel channel = null;
         try {
             PrivateFiles.createFolders(path);
+            requireAccess(path);
             Path lockFile = path.resolve("LOCK");
             channel = FileChannel.open(
                     lockFile,
@@ -57,13 +70,68 @@ final class DataFolder implements AutoCloseable {
             closeQuietly(channel, e);
         } catch (IOException e) {
             closeQuietly(channel, e);
-            throw new StartException(
-                    "cannot use the data folder " + path + " (--data-dir): " + e
-                            + ". Check that it is a folder and that this user may write to it",
-                    e);
+            throw new StartException("cannot use the data folder " + path + " (--data-dir): " + e, e);
         }
         throw new StartException("the data folder " + path
                 + " (--data-dir) is in use by another server. Stop that server, or choose another folder");
+    }
+
+    /** A file that this user cannot see would count as missing, and its data as lost. */
+    private static void requireAccess(Path folder) throws IOException {
+        try {
+            for (Path file : ownFiles(folder)) {
+                if (!Files.isReadable(file) || (Files.isDirectory(file) && !Files.isWritable(file))) {
+                    file.getFileSystem().provider().checkAccess(file, AccessMode.READ, AccessMode.WRITE);
+                }
+            }
+        } catch (NoSuchFileException e) {
+            return; // Another server uses the folder, which its lock shows.
+        } catch (AccessDeniedException e) {
+            String user = System.getProperty("user.name");
+            Path file = Path.of(e.getFile());
+            throw new StartException("cannot use the data folder " + folder + " (--data-dir): the user " + user
+                    + " lacks the permission for " + file + ", which belongs to "
+                    + Files.getOwner(file).getName()
+                    + ". Start as that user, or run as root: chown -R " + user + ": " + folder.toAbsolutePath()
+                    + " && chmod -R u+rwX " + folder.toAbsolutePath());
+        }
+    }
+
+    /** Returns the files and folders of the server in its data folder. */
+    private static List<Path> ownFiles(Path folder) throws IOException {
+        List<Path> files = new ArrayList<>();
+        try (DirectoryStream<Path> names = Files.newDirectoryStream(folder)) {
+            for (Path top : names) {
+                if (String.valueOf(top.getFileName()).matches(OWN_NAMES)) {
+                    try (Stream<Path> below = Files.walk(top)) {
+                        below.forEach(files::add);
+                    }
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return files;
+    }
+
+    boolean belongsToRoot() throws IOException {
+        return Files.getOwner(path).getName().equals(ROOT);
+    }
+
+    /** Gives the files that root has created to the owner of the folder, so that its server can still read them. */
+    private void keepOwner() throws IOException {
+        if (!System.getProperty("user.name").equals(ROOT) || belongsToRoot()) {
+            return;
+        }
+        PosixFileAttributes folder = Files.readAttributes(path, PosixFileAttributes.class);
+        for (Path file : ownFiles(path)) {
+            PosixFileAttributeView view =
+                    Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            if (view.getOwner().getName().equals(ROOT)) {
+                view.setOwner(folder.owner());
+                view.setGroup(folder.group());
+            }
+        }
     }
 
     private static void requireNoOtherProduct(Path path) {
@@ -114,6 +182,10 @@ final class DataFolder implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        lockFile.close();
+        try (lockFile) {
+            keepOwner();
+        } catch (NoSuchFileException e) {
+            return; // A failed restore has removed the folder.
+        }
     }
 }

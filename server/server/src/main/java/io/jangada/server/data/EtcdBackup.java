@@ -44,7 +44,8 @@ final class EtcdBackup {
                     state.revision(),
                     source.fileHash());
             Measurement content = new Measurement();
-            target.take(header, out -> source.writeState(content.of(out), receiver));
+            MemoryNeed.Sum memory = new MemoryNeed.Sum();
+            target.take(header, out -> source.writeState(content.of(out), receiver.andThen(memory::add)));
             return new BackupInfo(
                     header,
                     state,
@@ -52,7 +53,8 @@ final class EtcdBackup {
                     content.fingerprint.value(),
                     file.size(),
                     source.isBackup() ? BackupInfo.Format.ETCD_BACKUP : BackupInfo.Format.ETCD_DATABASE,
-                    source.notes());
+                    source.notes(),
+                    memory.result());
         }
     }
 

@@ -38,6 +38,10 @@ final class FirstStart {
             warnOfOtherMembers(config, known.get());
             return known.get();
         }
+        if (Files.exists(folder.path().resolve(ServerConfig.RESTORING))) {
+            throw new StartException("a restore into the data folder " + config.dataDir() + " (--data-dir) was"
+                    + " interrupted. Repeat 'jangada snapshot restore', or delete the folder to start without data");
+        }
         boolean old = Files.exists(folder.log());
         Identity identity =
                 config.joins() && !old ? new ClusterJoin(config, tls).identity() : Identity.ofFounder(config);

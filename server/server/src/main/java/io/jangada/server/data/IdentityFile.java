@@ -35,6 +35,7 @@ public final class IdentityFile {
     private static final String FILE = ServerConfig.IDENTITY_FILE;
     private static final String FORMAT = "1";
     private static final String CHECKSUM = "crc32c=";
+    private static final String NEW_BACKUP_DEFAULT = "backup-format=by-command";
 
     private final Path file;
 
@@ -81,6 +82,15 @@ public final class IdentityFile {
         }
     }
 
+    /** Returns whether a release before 0.4.0 has created the folder. Its backups keep Jangada's format by default. */
+    public boolean keepsBackupFormat() {
+        try {
+            return !checkedLines().contains(NEW_BACKUP_DEFAULT);
+        } catch (IOException e) {
+            return false; // The folder is new, or the start reports the file.
+        }
+    }
+
     private List<String> checkedLines() throws IOException {
         byte[] content = Files.readAllBytes(file);
         // In this character set, each byte is one character. So the position is correct, and any byte can be decoded.
@@ -119,7 +129,7 @@ public final class IdentityFile {
                 + "\nmember=" + identity.self()
                 + "\nname=" + identity.name()
                 + "\ntoken=" + identity.token()
-                + "\nmembership=" + membership + "\n";
+                + "\nmembership=" + membership + "\n" + NEW_BACKUP_DEFAULT + "\n";
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         String lastLine = CHECKSUM + checksum(content, content.length) + "\n";
         Path staged = file.resolveSibling(FILE + ".tmp");

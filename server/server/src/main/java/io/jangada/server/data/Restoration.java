@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * Creates the data folder of a member of a new cluster that starts with the state in a backup. Restore all members of
  * the new cluster from the same backup.
  *
- * <p>The log is created in a temporary subfolder, which a start ignores, and moved when it is complete. The identity is
- * written last. If anything fails, the folder is left as it was.
+ * <p>The log is created in a temporary subfolder, with which no server starts, and moved when it is complete. The
+ * identity is written last. If anything fails, the folder is left as it was.
  */
 public final class Restoration {
     private static final String LOCK = "LOCK";
-    private static final String STAGING = "restoring.tmp";
+    private static final String STAGING = ServerConfig.RESTORING;
     /**
      * Files that an empty data folder may contain: the lock of a stopped server, the remains of an interrupted restore,
      * and the folder that new file systems have.
@@ -45,8 +45,12 @@ public final class Restoration {
         this.config = config;
     }
 
-    /** The identity of the restored member and a description of the backup. */
-    public record Restored(Identity identity, BackupInfo info) {}
+    /**
+     * The identity of the restored member and a description of the backup.
+     *
+     * @param ownerWarnings has a warning if only root can read the folder
+     */
+    public record Restored(Identity identity, BackupInfo info, List<String> ownerWarnings) {}
 
     /** Creates the configured data folder with the revision of the backup. */
     public static Restored run(BackupFile backup, ServerConfig config) {
@@ -141,7 +145,9 @@ public final class Restoration {
         if (parent != null) {
             force(parent);
         }
-        return new Restored(self, info);
+        String rootOnly = "the folder belongs to root. If the server runs as another user, such as the package's, run:"
+                + " chown -R jangada: " + folder.path().toAbsolutePath();
+        return new Restored(self, info, folder.belongsToRoot() ? List.of(rootOnly) : List.of());
     }
 
     /**

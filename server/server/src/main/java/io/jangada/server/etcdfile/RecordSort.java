@@ -14,7 +14,8 @@ import java.util.PriorityQueue;
  * memory is that of one run, plus 16 KiB and one record for each run in the file. Not thread-safe.
  */
 final class RecordSort implements Closeable {
-    private static final int RUN_BYTES = 8 << 20;
+    private static final int RUN_BYTES =
+            (int) Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 64);
     /** The heap of a record without its content. */
     private static final int OVERHEAD_BYTES = 64;
 

@@ -3,6 +3,7 @@ package io.jangada.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.config.HistoryLimit;
 import io.jangada.server.config.HttpUrl;
@@ -10,6 +11,7 @@ import io.jangada.server.config.InitialMember;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.PeerTlsSettings;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.data.IdentityFile;
 import io.jangada.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +42,24 @@ class EtcdSettingsTest {
         assertThat(config.dataDir()).isEqualTo(Path.of("default.etcd"));
         assertThat(config.listenClientUrls()).extracting(HttpUrl::port).containsExactly(2379);
         assertThat(config.listenPeerUrl().port()).isEqualTo(2380);
+    }
+
+    @Test
+    void onlyFoldersOfEarlierReleasesKeepTheFormatOfTheirBackups() throws IOException {
+        Map<String, String> flags = Map.of("data-dir", folder.toString());
+        ServerConfig first = EtcdSettings.read(flags, Map.of());
+        assertThat(first.limits().backups().forEtcd()).isTrue();
+        new IdentityFile(folder).write(Identity.ofFounder(first));
+        assertThat(EtcdSettings.read(flags, Map.of()).limits().backups().forEtcd())
+                .isTrue();
+        assertThat(EtcdSettings.read(flags, Map.of("ETCD_BACKUP_FORMAT", "jangada"))
+                        .limits()
+                        .backups()
+                        .forEtcd())
+                .isFalse();
+        Files.writeString(folder.resolve("MEMBER"), "format=1\nname=default\n");
+        assertThat(EtcdSettings.read(flags, Map.of()).limits().backups().forEtcd())
+                .isFalse();
     }
 
     @Test

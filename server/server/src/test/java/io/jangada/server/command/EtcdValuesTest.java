@@ -135,7 +135,8 @@ class EtcdValuesTest {
     }
 
     private List<Object> readFile(String content) throws IOException {
-        Files.writeString(file, "enable-log-rotation: true\n" + content.replace(';', '\n').replace("{}", ""));
+        Files.writeString(
+                file, "enable-log-rotation: true\n" + content.replace(';', '\n').replace("{}", ""));
         return read(Map.of("config-file", file.toString()), Map.of());
     }
 

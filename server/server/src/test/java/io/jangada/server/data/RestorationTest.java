@@ -2,6 +2,7 @@ package io.jangada.server.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.MembershipAt;
@@ -89,6 +90,48 @@ class RestorationTest {
                         new BackupFile(file), config("n1", "another", folder.resolve("other"), MEMBERS))
                 .identity();
         assertThat(other.cluster()).isNotEqualTo(first.cluster());
+    }
+
+    @Test
+    void rootGivesTheFilesToTheOwnerOfTheFolder() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
+        Path data = Files.createDirectory(folder.resolve("n1"));
+        Files.setAttribute(data, "unix:uid", 65_534);
+        assertThat(restore("n1", "t").ownerWarnings()).isEmpty();
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path made : files.toList()) {
+                assertThat(Files.getAttribute(made, "unix:uid")).as("%s", made).isEqualTo(65_534);
+            }
+        }
+        assertThat(restore("n2", "t").ownerWarnings())
+                .singleElement()
+                .asString()
+                .contains("chown -R");
+    }
+
+    @Test
+    void noServerStartsAfterAnInterruptedRestore() throws IOException {
+        Path data = folder.resolve("n1");
+        Files.createDirectories(data.resolve(ServerConfig.RESTORING));
+        try (DataOnDisk server = new DataOnDisk(config("n1", "t", data, MEMBERS))) {
+            assertThatThrownBy(() -> server.identity(null)).hasMessageContaining("Repeat 'jangada snapshot restore'");
+        }
+        assertThat(restore("n1", "t").info().memory().indexBytes()).isBetween(100 * 148L, 100 * 200L);
+    }
+
+    @Test
+    void dataBeyondThisHeapGetsAWarningWithASetting() {
+        long limit = KeyValueStore.maxIndexBytes();
+        assertThat(new MemoryNeed(limit - 1, 0).warnings()).isEmpty();
+        assertThat(new MemoryNeed(limit, limit).warnings())
+                .singleElement()
+                .asString()
+                .contains("reject writes", "JANGADA_MEMORY=")
+                .doesNotContain("--mark-compacted");
+        assertThat(new MemoryNeed(2 * limit, 0).warnings())
+                .singleElement()
+                .asString()
+                .contains("not start", "--mark-compacted");
     }
 
     @Test

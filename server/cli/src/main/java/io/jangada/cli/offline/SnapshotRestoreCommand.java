@@ -1,4 +1,4 @@
-package io.jangada.cli;
+package io.jangada.cli.offline;
 
 import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.command.ExitCode;
@@ -8,6 +8,7 @@ import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.data.BackupFile;
+import io.jangada.server.data.MemoryNeed;
 import io.jangada.server.data.Restoration;
 import io.jangada.server.data.RevisionBump;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "2:the command line, configuration file or environment is wrong",
             "5:nothing was restored: the folder is not empty, or the backup is damaged or from a newer version"
         })
-final class SnapshotRestoreCommand implements Callable<Integer> {
+public final class SnapshotRestoreCommand implements Callable<Integer> {
     /** The command accepts all flags of the server, so that users can copy its command line, but uses only these. */
     private static final Set<Setting> USED = EnumSet.of(
             Setting.NAME,
@@ -70,7 +71,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @CommandLine.Spec
     private CommandSpec spec = CommandSpec.create();
 
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         return SettingFlags.addTo(new CommandLine(new SnapshotRestoreCommand()), USED);
     }
 
@@ -82,7 +83,12 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
         Restoration.Restored restored = Restoration.run(new BackupFile(file, progress), config, bump);
         long revision = restored.info().header().revision();
+        MemoryNeed memory = bump.isNone()
+                ? restored.info().memory()
+                : restored.info().memory().withoutHistory();
         progress.warn(restored.info().notes());
+        progress.warn(memory.warnings());
+        progress.warn(restored.ownerWarnings());
         spec.commandLine()
                 .getOut()
                 .println("Restored revision "
@@ -97,6 +103,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                                 ? BumpOptions.WARNING + "restore with " + BumpOptions.EXAMPLE + "."
                                 : "The cluster starts at revision " + (revision + bump.amount())
                                         + ", and all earlier history is compacted.");
+        spec.commandLine()
+                .getOut()
+                .println("The data needs a memory of " + memory.text() + ". Start the server with --data-dir "
+                        + config.dataDir().toAbsolutePath());
         return ExitCode.OK;
     }
 }

@@ -1,4 +1,4 @@
-package io.jangada.cli;
+package io.jangada.cli.offline;
 
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.output.BackupReport;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "1:the file is damaged, not a backup, or from a newer version",
             "2:the command line is wrong"
         })
-final class SnapshotStatusCommand implements Callable<Integer> {
+public final class SnapshotStatusCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description = "A backup of Jangada or etcd, member/snap/db of a stopped etcd, or - for standard input.")
@@ -52,6 +52,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
             ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
             BackupInfo info = new BackupFile(file, progress).verify();
             progress.warn(info.notes());
+            progress.warn(info.memory().warnings());
             if (format == OutputFormat.JSON) {
                 out.println(BackupReport.json(info));
             } else {

@@ -1,8 +1,5 @@
-package io.jangada.cli;
+package io.jangada.cli.dev;
 
-import io.jangada.cli.dev.DevCluster;
-import io.jangada.cli.dev.DevLayout;
-import io.jangada.cli.dev.TerminalScreen;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.ProcessExit;
 import io.jangada.server.command.VersionText;
@@ -31,7 +28,7 @@ import picocli.CommandLine.Option;
             "2:the command line is wrong",
             "5:the cluster cannot start: a port is busy, the folder belongs to another program, or a node fails"
         })
-final class DevCommand implements Callable<Integer> {
+public final class DevCommand implements Callable<Integer> {
     private static final int MAX_BASE_PORT = 65_000;
     private static final int MIN_ELECTION_MILLIS = 500;
     private static final int MAX_ELECTION_MILLIS = 60_000;

@@ -1,6 +1,7 @@
-package io.jangada.cli;
+package io.jangada.cli.offline;
 
 import io.jangada.cli.client.ClientException;
+import io.jangada.cli.output.BackupTarget;
 import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.auth.PasswordHash;
 import io.jangada.server.command.ExitCode;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "1:there is no OUTPUT: the backup is damaged, or the file cannot be written",
             "2:the command line is wrong"
         })
-final class SnapshotConvertCommand implements Callable<Integer> {
+public final class SnapshotConvertCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "A backup of Jangada or etcd, or - for standard input.")
     private Path file = Path.of("");
 
@@ -70,12 +71,12 @@ final class SnapshotConvertCommand implements Callable<Integer> {
         }
         PrintWriter err = spec.commandLine().getErr();
         PrintWriter report =
-                SnapshotCommand.reportWriter(output, spec.commandLine().getOut(), err);
-        String target = SnapshotCommand.outputName(output);
+                BackupTarget.reportWriter(output, spec.commandLine().getOut(), err);
+        String target = BackupTarget.outputName(output);
         ProgressLines progress = new ProgressLines(err);
         Map<String, String> newPasswords = passwords == null ? Map.of() : read(passwords, progress);
         try {
-            BackupFile.Converted done = new BackupFile(output, progress)
+            BackupFile.Converted done = new BackupFile(output, progress, System.out)
                     .saveForEtcd(new BackupFile(file, progress), newPasswords, overwrite);
             progress.warn(done.notes());
             report.println("Converted revision " + done.source().state().revision() + " with "

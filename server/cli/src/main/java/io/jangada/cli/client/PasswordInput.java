@@ -1,4 +1,4 @@
-package io.jangada.cli;
+package io.jangada.cli.client;
 
 import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.config.ConfigException;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Reads a new password from the terminal or from standard input. */
-final class PasswordInput {
+public final class PasswordInput {
     @Option(
             names = "--interactive",
             arity = "0..1",
@@ -21,7 +21,7 @@ final class PasswordInput {
             description = "With false, read the password from the first line of standard input instead of asking.")
     private boolean interactive = true;
 
-    String read(String user) throws IOException {
+    public String read(String user) throws IOException {
         if (!interactive) {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return requireNotEmpty(Objects.requireNonNullElse(line, ""));
@@ -41,7 +41,7 @@ final class PasswordInput {
         return typed == null ? "" : new String(typed);
     }
 
-    static String requireNotEmpty(String password) {
+    public static String requireNotEmpty(String password) {
         if (password.isEmpty()) {
             throw new ConfigException("The password is empty. Give one, or add the user with --no-password.");
         }

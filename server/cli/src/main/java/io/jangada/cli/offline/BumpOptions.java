@@ -1,11 +1,11 @@
-package io.jangada.cli;
+package io.jangada.cli.offline;
 
 import io.jangada.server.config.ConfigException;
 import io.jangada.server.data.RevisionBump;
 import picocli.CommandLine.Option;
 
 /** The options of etcdutl that raise the revision, for commands that can lose the newest writes. */
-final class BumpOptions {
+public final class BumpOptions {
     /** The warning for a command that was run without these options. */
     static final String WARNING =
             "If a client has seen a later revision, its watch can miss changes: the server detects it only until the"
@@ -26,7 +26,7 @@ final class BumpOptions {
                     + " Needs --bump-revision.")
     private boolean markCompacted;
 
-    RevisionBump bump() {
+    public RevisionBump bump() {
         if (amount < 0 || amount > RevisionBump.MAX_AMOUNT) {
             throw new ConfigException(
                     "--bump-revision is " + amount + ", but must be from 1 to " + RevisionBump.MAX_AMOUNT);
