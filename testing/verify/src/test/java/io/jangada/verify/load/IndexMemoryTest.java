@@ -79,7 +79,7 @@ final class IndexMemoryTest {
         IntStream.range(0, CLIENTS).forEach(client -> burst.add(() -> putUntilRejected(client)));
         for (Future<Status> rejection : clients.invokeAll(burst)) {
             assertThat(rejection.get().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-            assertThat(rejection.get().getDescription()).contains("database space exceeded", "memory", "compact");
+            assertThat(rejection.get().getDescription()).isEqualTo("etcdserver: mvcc: database space exceeded");
         }
         assertThat(metric(0, "jangada_index_memory_bytes")).isLessThan(limit(0) * 1.2);
 

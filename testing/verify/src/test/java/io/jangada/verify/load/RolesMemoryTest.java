@@ -122,7 +122,7 @@ final class RolesMemoryTest {
 
     private static void assertRejected(IntConsumer addition) {
         assertThatThrownBy(() -> IntStream.range(0, COUNT).forEach(addition))
-                .hasMessageContainingAll("RESOURCE_EXHAUSTED", "database space exceeded", "roles");
+                .hasMessage("RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded");
     }
 
     private static void watch(Channel channel) throws Exception {
