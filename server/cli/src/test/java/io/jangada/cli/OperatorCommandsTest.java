@@ -102,8 +102,17 @@ class OperatorCommandsTest {
             run("user grant-role app r");
             assertThat(run("user get app")).isEqualTo("User: app\nRoles: r\n");
             assertThat(run("user get app --detail"))
-                    .isEqualTo("User: app\n\nRole r\nKV Read:\n\t[a/, a0) (prefix a/)\n\t[x, <open ended>\n"
-                            + "KV Write:\n\t[a/, a0) (prefix a/)\n\tk\n");
+                    .isEqualTo("""
+                    User: app
+
+                    Role r
+                    KV Read:
+                    \t[a/, a0) (prefix a/)
+                    \t[x, <open ended>
+                    KV Write:
+                    \t[a/, a0) (prefix a/)
+                    \tk
+                    """);
             assertThat(run("role get r -w json")).contains("{\"permType\":2,\"key\":\"YS8=\",\"range_end\":\"YTA=\"}");
             assertThat(run("role revoke-permission r a/ --prefix"))
                     .isEqualTo("Permission of range [a/, a0) is revoked from role r\n");

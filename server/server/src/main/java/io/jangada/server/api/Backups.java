@@ -145,7 +145,8 @@ final class Backups {
             export.write(state.appliedIndex(), state.revision(), state.compactRevision(), blobs, progress)
                     .forEach(note -> LOG.warn("the backup in etcd's format is limited: {}", note));
             LOG.info(
-                    "sent a backup of revision {} with {} bytes in etcd's format. Restore it with 'jangada snapshot restore'"
+                    "sent a backup of revision {} with {} bytes in etcd's format."
+                            + " Restore it with 'jangada snapshot restore'"
                             + " or 'etcdutl snapshot restore'",
                     state.revision(),
                     blobs.sent);
