@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,7 +74,10 @@ class PromotionTest {
                 assertThat(why).hasCauseInstanceOf(ChangeRefusedException.class);
                 assertThat(leader.status().raft().currentMembership().isVoter(SECOND))
                         .isFalse();
-                refusals += ((ChangeRefusedException) why.getCause()).reason() == ChangeRefusal.LEARNER_BEHIND ? 1 : 0;
+                refusals += ((ChangeRefusedException) Objects.requireNonNull(why.getCause())).reason()
+                                == ChangeRefusal.LEARNER_BEHIND
+                        ? 1
+                        : 0;
             }
             mayContinue.complete(true);
             added.join();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.api.error.SessionExpiredException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,8 @@ final class ForeignSessionTest {
         owner.submit(RecordingMachine.line("old")).join();
         clock.advance(Duration.ofMillis(millisBetween));
         AtomicReference<FakeGroup> history = new AtomicReference<>(new FakeGroup(SessionLimits.DEFAULT));
-        Proposer<String> group = command -> history.get().propose(command);
+        Proposer<String> group =
+                command -> Objects.requireNonNull(history.get()).propose(command);
         Session<String> stranger =
                 Session.open(group, SessionOptions.DEFAULT, clock).join();
         assertThat(stranger.id()).isEqualTo(owner.id());

@@ -101,8 +101,7 @@ class OperatorCommandsTest {
             run("role grant-permission r write k");
             run("user grant-role app r");
             assertThat(run("user get app")).isEqualTo("User: app\nRoles: r\n");
-            assertThat(run("user get app --detail"))
-                    .isEqualTo("""
+            assertThat(run("user get app --detail")).isEqualTo("""
                     User: app
 
                     Role r

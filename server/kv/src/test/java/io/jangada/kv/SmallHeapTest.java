@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -59,7 +60,7 @@ class SmallHeapTest {
         Thread thread = new Thread(task);
         thread.start();
         while (thread.getState() == Thread.State.RUNNABLE || thread.getState() == Thread.State.BLOCKED) {
-            Thread.yield();
+            LockSupport.parkNanos(1_000_000);
         }
         return task;
     }
@@ -115,7 +116,7 @@ class SmallHeapTest {
                     return "";
                 });
                 while (store.keyCount() > 0) {
-                    Thread.yield();
+                    LockSupport.parkNanos(1_000_000);
                 }
                 assertThatThrownBy(() -> store.range(Requests.get("a"))).isInstanceOf(IndexReleasedException.class);
                 assertThat(reader.summary().count()).isEqualTo(40);
