@@ -38,8 +38,8 @@ public record StorageSpace(String location, long usableBytes, long reserveBytes,
         String help =
                 isFull() ? "free space there" : "delete data in small parts, which is still accepted, free space there";
         return figures + help
-                + ", or move the folder to a larger file system: all commands are accepted again as soon as"
-                + " there is enough space";
+                + ", or move the folder to a larger file system: all commands are accepted again as soon as "
+                + (reserveBytes + reserveBytes / 4 - usableBytes) + " more bytes are free, or the reserve is lowered";
     }
 
     // The first call of a generated method takes milliseconds, which would delay each start.

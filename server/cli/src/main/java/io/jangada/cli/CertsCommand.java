@@ -1,5 +1,6 @@
 package io.jangada.cli;
 
+import io.jangada.api.internal.FileErrors;
 import io.jangada.cli.certs.CertificateFolder;
 import io.jangada.cli.client.ClientException;
 import io.jangada.server.command.ExitCode;
@@ -101,7 +102,7 @@ final class CertsCommand extends CommandGroup {
         } catch (IllegalArgumentException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw new ClientException(ClientException.Kind.FAILED, String.valueOf(e.getMessage()));
+            throw new ClientException(ClientException.Kind.FAILED, FileErrors.explained(String.valueOf(e.getMessage()), e));
         }
     }
 }

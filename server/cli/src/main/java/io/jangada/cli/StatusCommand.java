@@ -71,6 +71,8 @@ final class StatusCommand extends ClientCommand {
             List<String> addresses =
                     endpoints.stream().map(ServerEndpoint::toString).toList();
             StatusTable.endpoints(addresses, answers, states, problems).lines().forEach(out()::println);
+            StateResponse any = states.values().stream().findFirst().orElse(StateResponse.getDefaultInstance());
+            StatusTable.alarms(answers.values(), any).forEach(out()::println);
             states.values().stream()
                     .filter(state -> state.getLeader() == state.getHeader().getMemberId())
                     .forEach(state -> StatusTable.followers(state).forEach(out()::println));

@@ -76,8 +76,8 @@ public final class SnapshotDisk extends ForwardingDisk {
             long growth = position + source.remaining() - size();
             if (growth > 0 && usableBytes() < growth) {
                 throw new IOException("cannot write " + name + " in " + location() + ": the file system has only "
-                        + disk().usableBytes() + " bytes left, and " + reservedBytes
-                        + " of them are kept for the log; free space there");
+                        + disk().usableBytes() + " bytes left, and up to " + reservedBytes
+                        + " are kept for the log; free space there");
             }
             if (position + source.remaining() > maxBytes) {
                 throw new IOException("cannot write " + name + " in " + location() + ": more than " + maxBytes

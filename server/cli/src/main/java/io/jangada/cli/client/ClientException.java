@@ -26,7 +26,8 @@ public final class ClientException extends RuntimeException {
         return new ClientException(
                 Kind.UNREACHABLE,
                 "Cannot reach a server at " + String.join(", ", endpoints)
-                        + ". Start a cluster with './jangada dev', or name running servers with --endpoints.");
+                        + ". Start the server, or name running servers with --endpoints."
+                        + " 'jangada dev' starts a local cluster.");
     }
 
     public Kind kind() {

@@ -6,12 +6,21 @@ import io.jangada.etcd.admin.Progress;
 import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.rpc.StatusResponse;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The tables of {@code jangada status}. */
 public final class StatusTable {
+    /** An alarm of a server: the member, the type, and the detail with the remedy. */
+    private static final Pattern ALARM = Pattern.compile("^memberID:(\\d+) (alarm:\\w+) (.+)", Pattern.DOTALL);
+
     private StatusTable() {}
 
     /**
@@ -65,9 +74,32 @@ public final class StatusTable {
                             : 100 * state.getIndexBytes() / state.getIndexLimitBytes() + " % full",
                     problems.getOrDefault(
                             endpoint,
-                            answer.getErrorsCount() == 0 ? "none" : String.join("; ", answer.getErrorsList())));
+                            answer.getErrorsCount() == 0 ? "none" : problemsOf(answer)));
         }
         return table;
+    }
+
+    private static String problemsOf(StatusResponse answer) {
+        return answer.getErrorsList().stream()
+                .map(error -> ALARM.matcher(error).replaceFirst("$2"))
+                .distinct()
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Returns each alarm once, with its members and its remedy. Every endpoint reports those of all members. */
+    public static List<String> alarms(Collection<StatusResponse> answers, StateResponse state) {
+        Map<String, StringJoiner> members = new LinkedHashMap<>();
+        answers.stream()
+                .flatMap(answer -> answer.getErrorsList().stream())
+                .distinct()
+                .map(ALARM::matcher)
+                .filter(Matcher::matches)
+                .forEach(alarm -> members.computeIfAbsent(
+                                alarm.group(3), detail -> new StringJoiner(", ", alarm.group(2) + " of ", ": "))
+                        .add(MemberTable.nameOf(Long.parseUnsignedLong(alarm.group(1)), state)));
+        List<String> lines = new ArrayList<>();
+        members.forEach((detail, names) -> lines.addAll(List.of("", names + detail)));
+        return lines;
     }
 
     /** Returns the progress of each follower as the leader sees it, with a title. Empty if there are no followers. */

@@ -57,8 +57,8 @@ public final class DefaultFolder {
                         && Files.notExists(folder.resolve("raft/SEGMENTS"))
                         && Files.notExists(folder.resolve("kv"))) {
                     throw new ConfigException("the member " + name + " would start empty, but " + folder
-                            + " contains a restored backup for another name. Restore it with --name " + name
-                            + ", or set --data-dir");
+                            + " contains a restored backup for another name. Start with the --name of that"
+                            + " restore, or restore again with --name " + name + ". To start empty, set --data-dir");
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {

@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.api.internal.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -139,7 +140,7 @@ public final class YamlFile {
             throw new ConfigException(
                     "cannot read " + file + " (" + flag + "): it is not UTF-8 or UTF-16 text. Save it as UTF-8");
         } catch (IOException e) {
-            throw new ConfigException("cannot read " + file + " (" + flag + "): " + e);
+            throw new ConfigException(FileErrors.explained("cannot read " + file + " (" + flag + "): " + e, e));
         }
     }
 

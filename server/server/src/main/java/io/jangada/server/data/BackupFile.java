@@ -93,7 +93,7 @@ public final class BackupFile {
         if (!standardStream) {
             return write(overwrite, channel -> copy(source, channel));
         }
-        String name = "the backup";
+        String name = "from the server";
         Path scratch = temporaryFolder();
         try (InputStream sent = new CopyingStream(source.open(), new BackupOutput(requireNonNull(standardOutput)))) {
             return new BackupInput(sent, name)
@@ -134,6 +134,9 @@ public final class BackupFile {
     }
 
     private void rejectExisting(boolean overwrite) throws IOException {
+        if (Files.exists(file) && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+            throw new IOException(file + " is a pipe or a device. Name - as the file, and redirect the standard output");
+        }
         if (Files.isDirectory(file) || (!overwrite && Files.exists(file))) {
             throw new IOException(file + " exists already; name another file, or say --overwrite to replace it");
         }

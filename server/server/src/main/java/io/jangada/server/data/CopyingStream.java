@@ -18,7 +18,7 @@ final class CopyingStream extends FilterInputStream {
     public int read() throws IOException {
         int value = super.read();
         if (value >= 0) {
-            copy.write(value);
+            write(new byte[] {(byte) value}, 0, 1);
         }
         return value;
     }
@@ -27,9 +27,26 @@ final class CopyingStream extends FilterInputStream {
     public int read(byte[] target, int from, int length) throws IOException {
         int count = super.read(target, from, length);
         if (count > 0) {
-            copy.write(target, from, count);
+            write(target, from, count);
         }
         return count;
+    }
+
+    private void write(byte[] bytes, int from, int length) throws WriteException {
+        try {
+            copy.write(bytes, from, length);
+        } catch (IOException e) {
+            throw new WriteException(e);
+        }
+    }
+
+    /** Thrown if the copy cannot be written, so that the error does not blame the source. */
+    static final class WriteException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        WriteException(IOException cause) {
+            super(String.valueOf(cause.getMessage()).replaceFirst("^(?!cannot)", "cannot write the backup: "), cause);
+        }
     }
 
     @Override

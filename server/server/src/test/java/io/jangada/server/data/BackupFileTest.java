@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -49,6 +50,19 @@ class BackupFileTest {
         assertThat(backup.length % 512).isEqualTo(32);
         assertThat(HexFormat.of().formatHex(digest(Arrays.copyOf(backup, backup.length - 32))))
                 .isEqualTo(HexFormat.of().formatHex(backup, backup.length - 32, backup.length));
+    }
+
+    @Test
+    void aFailedWriteIsNotBlamedOnTheSource() {
+        OutputStream full = new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                throw new IOException("No space left on device");
+            }
+        };
+        assertThatThrownBy(() -> BackupInfo.restore(
+                        new ByteArrayInputStream(SampleBackup.ofKeys(1)), "source", (header, state) -> state.writeTo(full)))
+                .hasMessage("cannot write the backup: No space left on device");
     }
 
     /**
