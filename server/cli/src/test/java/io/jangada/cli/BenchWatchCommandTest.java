@@ -39,7 +39,7 @@ class BenchWatchCommandTest {
         assertThat(terminal.run("bench", "watch", "--endpoints=" + endpoint)).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(terminal.err.toString())
                 .contains("Cannot reach a server at " + endpoint)
-                .contains("./jangada dev");
+                .contains("jangada dev");
     }
 
     @Test

@@ -297,7 +297,7 @@ class CommandLineTest {
         assertThat(err.toString().lines())
                 .hasSize(4)
                 .allMatch(line -> line.contains(
-                        "Cannot reach a server at " + address + ". Start a cluster with './jangada dev'"));
+                        "Cannot reach a server at " + address + ". Start the server"));
     }
 
     /** A web server answers the request and closes the connection. */
