@@ -102,7 +102,8 @@ final class CertsCommand extends CommandGroup {
         } catch (IllegalArgumentException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw new ClientException(ClientException.Kind.FAILED, FileErrors.explained(String.valueOf(e.getMessage()), e));
+            throw new ClientException(
+                    ClientException.Kind.FAILED, FileErrors.explained(String.valueOf(e.getMessage()), e));
         }
     }
 }

@@ -296,8 +296,7 @@ class CommandLineTest {
         assertThat(run("status", "--endpoints", address)).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(err.toString().lines())
                 .hasSize(4)
-                .allMatch(line -> line.contains(
-                        "Cannot reach a server at " + address + ". Start the server"));
+                .allMatch(line -> line.contains("Cannot reach a server at " + address + ". Start the server"));
     }
 
     /** A web server answers the request and closes the connection. */

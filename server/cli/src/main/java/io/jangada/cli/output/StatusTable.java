@@ -72,9 +72,7 @@ public final class StatusTable {
                     state.getIndexLimitBytes() == 0
                             ? "-"
                             : 100 * state.getIndexBytes() / state.getIndexLimitBytes() + " % full",
-                    problems.getOrDefault(
-                            endpoint,
-                            answer.getErrorsCount() == 0 ? "none" : problemsOf(answer)));
+                    problems.getOrDefault(endpoint, answer.getErrorsCount() == 0 ? "none" : problemsOf(answer)));
         }
         return table;
     }

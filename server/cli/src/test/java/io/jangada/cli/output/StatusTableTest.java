@@ -16,12 +16,17 @@ class StatusTableTest {
                 .addErrors("memberID:10 alarm:NOSPACE Compact")
                 .addErrors("memberID:11 alarm:NOSPACE Compact")
                 .build();
-        StateResponse state = StateResponse.newBuilder().setIndexBytes(101).setIndexLimitBytes(100).build();
-        assertThat(StatusTable.endpoints(List.of("a"), Map.of("a", answer), Map.of("a", state), Map.of()).lines())
+        StateResponse state = StateResponse.newBuilder()
+                .setIndexBytes(101)
+                .setIndexLimitBytes(100)
+                .build();
+        assertThat(StatusTable.endpoints(List.of("a"), Map.of("a", answer), Map.of("a", state), Map.of())
+                        .lines())
                 .last()
                 .asString()
                 .contains("101 % full")
                 .endsWith(" alarm:NOSPACE");
-        assertThat(StatusTable.alarms(List.of(answer, answer), state)).containsExactly("", "alarm:NOSPACE of a, b: Compact");
+        assertThat(StatusTable.alarms(List.of(answer, answer), state))
+                .containsExactly("", "alarm:NOSPACE of a, b: Compact");
     }
 }

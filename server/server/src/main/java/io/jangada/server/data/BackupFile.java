@@ -134,8 +134,10 @@ public final class BackupFile {
     }
 
     private void rejectExisting(boolean overwrite) throws IOException {
-        if (Files.exists(file) && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
-            throw new IOException(file + " is a pipe or a device. Name - as the file, and redirect the standard output");
+        if (Files.exists(file)
+                && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+            throw new IOException(
+                    file + " is a pipe or a device. Name - as the file, and redirect the standard output");
         }
         if (Files.isDirectory(file) || (!overwrite && Files.exists(file))) {
             throw new IOException(file + " exists already; name another file, or say --overwrite to replace it");

@@ -61,7 +61,9 @@ class BackupFileTest {
             }
         };
         assertThatThrownBy(() -> BackupInfo.restore(
-                        new ByteArrayInputStream(SampleBackup.ofKeys(1)), "source", (header, state) -> state.writeTo(full)))
+                        new ByteArrayInputStream(SampleBackup.ofKeys(1)),
+                        "source",
+                        (header, state) -> state.writeTo(full)))
                 .hasMessage("cannot write the backup: No space left on device");
     }
 
