@@ -155,8 +155,12 @@ final class PeerTarget implements FuzzTarget {
         } else if (message instanceof RepairResponse repair) {
             repair.entries().forEach(entry -> NodeParsers.readPayload(entry, emptyLog));
         }
+        // An ordinary frame has no field for the applied index.
+        Message expected = message instanceof HeartbeatResponse beat
+                ? new HeartbeatResponse(beat.from(), beat.to(), beat.term(), beat.round(), beat.lastLogIndex())
+                : message;
         if (!PeerFrames.decode(ONE, TWO, PeerFrames.encode(GroupId.FIRST, message))
-                .equals(message)) {
+                .equals(expected)) {
             throw new AssertionError("Encoding and decoding changes " + message);
         }
     }
