@@ -15,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
@@ -78,6 +79,21 @@ class SmallHeapTest {
             apply(store, Requests.put("a", ""));
             compact(store);
             assertThat(store.indexBytes() + store.keptDeletionBytes()).isEqualTo(IndexMemory.ofKey(1));
+        }
+    }
+
+    @Test
+    void aRemovedKeyLeavesTheHeap() {
+        try (KeyValueStore store = KeyValueStore.inMemory()) {
+            fill(store, 1);
+            WeakReference<byte[]> key = new WeakReference<>(
+                    store.range(Requests.range("k", "l")).kvs().get(0).key().array());
+            apply(store, Requests.delete("k", "l"));
+            apply(store, Requests.put("a", ""));
+            compact(store);
+            apply(store, Requests.put("a", ""));
+            System.gc();
+            assertThat(key.get() == null).isTrue();
         }
     }
 

@@ -74,11 +74,17 @@ public final class RowLog {
 
     /** Removes the rows before a position. */
     void removeBefore(long position) {
+        if (position == start) {
+            return;
+        }
         start = position;
         int unused = (int) ((start - base) / CHUNK_ROWS);
-        if (unused > 0) {
-            chunks = Arrays.copyOfRange(chunks, unused, chunks.length);
-            base += (long) unused * CHUNK_ROWS;
+        chunks = Arrays.copyOfRange(chunks, unused, chunks.length);
+        base += (long) unused * CHUNK_ROWS;
+        if (start > base) {
+            // The removed rows can have long keys. Earlier copies still read the original chunk.
+            chunks[0] = chunks[0].clone();
+            Arrays.fill(chunks[0], 0, (int) (start - base), null);
         }
     }
 }

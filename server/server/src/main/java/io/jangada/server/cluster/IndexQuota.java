@@ -104,7 +104,7 @@ public final class IndexQuota {
         long bytes = growthOf(request.content());
         return bytes == 0
                 ? member.requests().propose(command, deadlineNanos, timer)
-                : member.requests().propose(command, attempt -> reserve(bytes, attempt), deadlineNanos, timer);
+                : member.requests().propose(command, attempt -> reserve(request, bytes, attempt), deadlineNanos, timer);
     }
 
     /** Returns at least the bytes by which the request can grow the index. */
@@ -130,7 +130,8 @@ public final class IndexQuota {
         return bytes;
     }
 
-    private CompletableFuture<KvResponse> reserve(long bytes, Supplier<CompletableFuture<KvResponse>> attempt) {
+    private CompletableFuture<KvResponse> reserve(
+            KvRequest request, long bytes, Supplier<CompletableFuture<KvResponse>> attempt) {
         KnownLimit smallest = smallest();
         long limit = smallest.memory().limitBytes();
         long used = member.store().indexBytes();
@@ -138,7 +139,12 @@ public final class IndexQuota {
         if (used < limit && withDeletions >= limit && releaseDeletions()) {
             return CompletableFuture.failedFuture(new ServerException(Limit.INDEX_MEMORY));
         }
-        if (used >= limit || withDeletions + bytes > smallest.memory().ceilingBytes()) {
+        // Other additions leave room for the put that creates the next revision.
+        long ceiling = smallest.memory().ceilingBytes();
+        if (used >= limit
+                || withDeletions + bytes > ceiling
+                || (withDeletions > (limit + ceiling) / 2
+                        && !request.content().hasOperation(PutRequest.class::isInstance))) {
             return CompletableFuture.failedFuture(new ServerException(ServerError.INDEX_FULL));
         }
         long before = reservedBytes.getAndAdd(bytes);
