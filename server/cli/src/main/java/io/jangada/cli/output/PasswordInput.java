@@ -1,6 +1,5 @@
-package io.jangada.cli.client;
+package io.jangada.cli.output;
 
-import io.jangada.cli.output.StandardOutput;
 import io.jangada.server.config.ConfigException;
 import java.io.BufferedReader;
 import java.io.Console;
