@@ -38,7 +38,7 @@ public final class ComparisonBench extends ReportCommand {
     private static final int HOST_HEAP_MEBIBYTES = 2_048;
     private static final int SERVER_HEAP_MEBIBYTES = 512;
 
-    /** A key needs less than 200 bytes in the index of the server, which may use a third of the heap. */
+    /** A key needs less than 250 bytes in the index of the server, which may use 45 % of the heap. */
     private static final long HEAP_BYTES_PER_KEY = 3 * 200;
 
     /** The heap for the history between two compactions, and for the keys of small puts. */

@@ -28,7 +28,7 @@ final class StoreSweep {
     private static final int INITIAL_VALUE_BYTES = 16;
     private static final int PUTS_BETWEEN_COMPACTIONS = 100_000;
 
-    /** The index may use a third of the heap. This covers a key and its share of the history. */
+    /** The index may use 45 % of the heap. This covers a key and its share of the history. */
     private static final int HEAP_BYTES_PER_KEY = 3 * 200;
 
     private final SplittableRandom random = new SplittableRandom(1);

@@ -2,6 +2,7 @@ package io.jangada.api.internal;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
@@ -46,6 +48,19 @@ public final class PrivateFiles {
     public static OutputStream replace(Path file) throws IOException {
         Files.deleteIfExists(file);
         return Files.newOutputStream(Files.createFile(file, fileAttributes(file)), StandardOpenOption.WRITE);
+    }
+
+    /** Creates a temporary file in a folder. On Unix it has no name, so it does not outlive a killed process. */
+    public static FileChannel temporary(Path folder) throws IOException {
+        Path path = folder.resolve("scratch-" + UUID.randomUUID() + ".tmp");
+        return FileChannel.open(
+                path,
+                Set.of(
+                        StandardOpenOption.CREATE_NEW,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE),
+                fileAttributes(path));
     }
 
     /** Creates a file with this content in place of any file with this name. */

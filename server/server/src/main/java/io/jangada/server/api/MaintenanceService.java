@@ -153,8 +153,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     /**
-     * Sends a backup in Jangada's own format (docs/internals/formats/snapshot.md), inside the frame that etcd's clients
-     * check. Clients of etcd can therefore save it, and Jangada's command line can restore it.
+     * Sends a backup in the format of the setting {@code backup-format}. Clients of etcd can save both formats, and
+     * Jangada's command line can restore both.
      */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {

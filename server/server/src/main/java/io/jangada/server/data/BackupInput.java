@@ -12,10 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.Set;
-import java.util.UUID;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
@@ -97,18 +94,9 @@ final class BackupInput {
         return new IOException("the gzip data in " + name + " is damaged or incomplete. Use another copy", cause);
     }
 
-    /** On Unix the file has no name, so it does not outlive a killed process. */
     private FileChannel createTemporaryFile(Path folder) throws IOException {
-        Path path = folder.resolve("backup-" + UUID.randomUUID() + ".tmp");
         try {
-            return FileChannel.open(
-                    path,
-                    Set.of(
-                            StandardOpenOption.CREATE_NEW,
-                            StandardOpenOption.READ,
-                            StandardOpenOption.WRITE,
-                            StandardOpenOption.DELETE_ON_CLOSE),
-                    PrivateFiles.fileAttributes(path));
+            return PrivateFiles.temporary(folder);
         } catch (IOException e) {
             throw cannotCopy(folder, "the folder is missing or not writable", e);
         }

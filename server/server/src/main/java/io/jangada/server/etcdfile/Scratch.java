@@ -8,10 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,15 +87,7 @@ public final class Scratch implements Closeable {
 
     private FileChannel file() throws IOException {
         if (file == null) {
-            Path path = place.folder().resolve("scratch-" + UUID.randomUUID() + ".tmp");
-            file = FileChannel.open(
-                    path,
-                    Set.of(
-                            StandardOpenOption.CREATE_NEW,
-                            StandardOpenOption.READ,
-                            StandardOpenOption.WRITE,
-                            StandardOpenOption.DELETE_ON_CLOSE),
-                    PrivateFiles.fileAttributes(path));
+            file = PrivateFiles.temporary(place.folder());
         }
         return file;
     }

@@ -100,8 +100,8 @@ public final class ClientBudget {
     }
 
     /**
-     * Returns a third of the heap of this JVM, or less if there is less direct memory for network buffers. Another
-     * third is for the index of the store.
+     * Returns a third of the heap of this JVM, or less if there is less direct memory for network buffers. The index of
+     * the store has its own share.
      */
     public static ClientBudget ofThisMachine() {
         return new ClientBudget(Math.min(Runtime.getRuntime().maxMemory() / 3, PlatformDependent.maxDirectMemory()));
