@@ -45,6 +45,7 @@ public final class SharedLog implements Closeable {
     private static final int MIN_SEGMENT_BYTES = 32 << 10;
 
     private static final int CLOSE_LIMIT_SECONDS = 10;
+    private static final long UNMEASURED = -1;
 
     /** An operation that needs the lock of the log. */
     interface Operation<T> {
@@ -71,6 +72,9 @@ public final class SharedLog implements Closeable {
 
     private volatile Runnable afterRemoval = () -> {};
     private volatile boolean closed;
+
+    /** The free space for the current {@link #runExclusively}, so that its groups share one system call. */
+    private long exclusiveUsableBytes;
 
     private SharedLog(LogFiles files, LogOptions options, Closeable folderLock) throws IOException {
         this.files = files;
@@ -158,6 +162,7 @@ public final class SharedLog implements Closeable {
     public void runExclusively(Runnable calls) {
         lock.lock();
         try {
+            exclusiveUsableBytes = UNMEASURED;
             calls.run();
         } finally {
             lock.unlock();
@@ -342,6 +347,17 @@ public final class SharedLog implements Closeable {
 
     LongSupplier random() {
         return options.folderIds();
+    }
+
+    /** As {@link #usableBytes}, but measures only once in each {@link #runExclusively}. */
+    long recentUsableBytes() {
+        if (!lock.isHeldByCurrentThread()) {
+            return usableBytes();
+        }
+        if (exclusiveUsableBytes == UNMEASURED) {
+            exclusiveUsableBytes = usableBytes();
+        }
+        return exclusiveUsableBytes;
     }
 
     long usableBytes() {

@@ -79,7 +79,7 @@ public final class SharedLogView implements Storage {
     @Override
     public StorageSpace space() {
         // So a group that cannot remove its entries rejects commands before the others must.
-        return space.checkOnHost(replica.index().liveBytes());
+        return space.checkOnHost(log.recentUsableBytes(), replica.index().liveBytes());
     }
 
     @Override

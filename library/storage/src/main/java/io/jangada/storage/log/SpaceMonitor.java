@@ -59,7 +59,7 @@ public final class SpaceMonitor {
 
     /** Measures and returns the current space. Spare segments count as free, because the log reuses them. */
     public StorageSpace check() {
-        return check(reserveBytes(), 0);
+        return check(disk.usableBytes(), reserveBytes(), 0);
     }
 
     private long baseReserveBytes() {
@@ -78,13 +78,12 @@ public final class SpaceMonitor {
     }
 
     /** As {@link #check()} for a group on a host, whose reserve grows with its snapshot and its entries. */
-    public StorageSpace checkOnHost(long entryBytes) {
+    public StorageSpace checkOnHost(long freeBytes, long entryBytes) {
         long base = baseReserveBytes();
-        return check(base, snapshotBytes + snapshotBytes / 8 + Math.min(entryBytes, base) * ENTRY_FACTOR);
+        return check(freeBytes, base, snapshotBytes + snapshotBytes / 8 + Math.min(entryBytes, base) * ENTRY_FACTOR);
     }
 
-    private synchronized StorageSpace check(long reserve, long ownBytes) {
-        long free = disk.usableBytes();
+    private synchronized StorageSpace check(long free, long reserve, long ownBytes) {
         if (free == Long.MAX_VALUE) {
             return StorageSpace.UNLIMITED;
         }
