@@ -7,4 +7,6 @@ module io.jangada.node {
     requires org.slf4j;
 
     exports io.jangada.node;
+    exports io.jangada.node.thread to
+            io.jangada.testkit;
 }

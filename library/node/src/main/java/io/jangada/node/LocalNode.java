@@ -31,12 +31,12 @@ import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.StateRestorer;
+import io.jangada.node.apply.Stores;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.NoSnapshots;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.host.GroupTransport;
-import io.jangada.node.loop.CommandAdmission;
 import io.jangada.node.loop.CurrentConfig;
 import io.jangada.node.loop.EffectExecutor;
 import io.jangada.node.loop.InboxReceiver;
@@ -113,7 +113,8 @@ public final class LocalNode<R> implements CommandIntake<R> {
         this.observers = new Observers(callbacks);
         this.meters = new Meters(clock, callbacks.group());
 
-        LogPosition applied = StateRestorer.trustedPosition(stateMachine, ports);
+        Stores stores = new Stores(ports.storage(), ports.snapshots(), clock);
+        LogPosition applied = StateRestorer.trustedPosition(stateMachine, stores);
         StartState start = StartState.of(ports.storage().recovered(), ports.snapshots(), stateMachine, applied)
                 .committedTo(ports.storage().recoveredCommitIndex());
         Raft raft = stateMachine instanceof Witness
@@ -127,7 +128,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         SnapshotTrigger trigger =
                 new SnapshotTrigger(stateMachine, ports.snapshots(), initial.snapshots(), snapshots, membership, start);
         Journal journal = new Journal(ports.storage(), inbox, meters, clock);
-        this.applier = new Applier<>(stateMachine, ports, inbox, trigger, start, meters);
+        this.applier = new Applier<>(stateMachine, stores, inbox, trigger, start, meters);
         BackgroundWorker background =
                 new BackgroundWorker(ports.storage(), ports.snapshots(), inbox, observers, meters);
         background.onSnapshotUnreadable(this::replaceSnapshot);
@@ -151,12 +152,9 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock);
 
         AppendListeners listeners = new AppendListeners(callbacks.inOrder());
-        CommandAdmission admission =
-                new CommandAdmission(initial, inbox, requests.proposals(), executor, applier, clock);
         this.lifecycle = new NodeLifecycle<>(
                 initial.raft().self(), loop, journal, applier, background, snapshots, callbacks, listeners, clock);
-        this.writer =
-                new InboxWriter<>(config, inbox, admission, loop, applier, lifecycle, callbacks, listeners, clock);
+        this.writer = new InboxWriter<>(config, inbox, loop, applier, lifecycle, callbacks, listeners, clock);
         this.exit = new LeaderExit(this, clock);
         executor.connectToMembers();
     }

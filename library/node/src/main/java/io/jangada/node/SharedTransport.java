@@ -47,7 +47,7 @@ public final class SharedTransport implements AutoCloseable {
 
     private SharedTransport(NodeId self, Transport transport, Timing timing, Clock clock, long seed) {
         this.transport = transport;
-        this.groups = new HostedGroups(clock.nanoTime());
+        this.groups = new HostedGroups(clock);
         this.heartbeats = new HostHeartbeats(self, transport, timing, clock, groups, seed);
         this.leaders = new LeaderPlacement(heartbeats, groups, seed);
         this.members = new HostMembers(transport, heartbeats::members);
@@ -113,7 +113,7 @@ public final class SharedTransport implements AutoCloseable {
      */
     public Runnable reclaimWith(LongUnaryOperator work) {
         groups.journal().reclaimWith(work);
-        return groups.journal()::requestStep;
+        return groups.journal()::requestRound;
     }
 
     /**

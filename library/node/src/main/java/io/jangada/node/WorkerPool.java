@@ -20,7 +20,8 @@ public final class WorkerPool implements AutoCloseable {
     /**
      * The number of threads of each kind; at least 1.
      *
-     * @param loops the threads for the protocol
+     * @param loops the threads for the protocol. Each owns a part of the groups, and has a second thread for their
+     *     state machines while these are very quick.
      * @param disks the threads for logs that are not shared. Each sync blocks one of them. The quick state machines get
      *     as many, and so do the slow ones.
      * @param slow the threads that write snapshots. The catch-up of followers gets as many.
@@ -42,7 +43,7 @@ public final class WorkerPool implements AutoCloseable {
 
     /** Starts a pool whose threads have names that begin with this one. */
     public static WorkerPool start(String name, Sizes sizes) {
-        return new WorkerPool(SharedThreads.start(name, sizes));
+        return new WorkerPool(SharedThreads.start(name, sizes.loops(), sizes.disks(), sizes.slow()));
     }
 
     /**

@@ -8,7 +8,6 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.node.LocalNode;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Worker;
 import io.jangada.node.observe.ApplyTimer;
@@ -18,6 +17,7 @@ import io.jangada.node.request.Inbox;
 import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.thread.Outbox;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class Applier<R> implements Worker {
     private static final int READ_BYTES = 1 << 20;
 
     private final MachineCalls<R> machine;
-    private final LocalNode.Ports ports;
+    private final Stores ports;
     private final Inbox<R> inbox;
     private final SnapshotTrigger trigger;
     private final StateRestorer restorer;
@@ -68,7 +68,7 @@ public final class Applier<R> implements Worker {
 
     public Applier(
             StateMachine<R> stateMachine,
-            LocalNode.Ports ports,
+            Stores ports,
             Inbox<R> inbox,
             SnapshotTrigger trigger,
             StartState start,
@@ -182,14 +182,14 @@ public final class Applier<R> implements Worker {
     }
 
     /** Queues committed entries. See {@link ApplyQueue.Commit}. */
-    public void commit(long toIndex, List<Entry> entries, List<Request.Propose<R>> proposals) {
+    public void commit(long toIndex, List<Entry> entries, List<Request.Propose<R>> proposals, Outbox outbox) {
         entryBytes.addAndGet(weightOf(entries));
-        submit(new ApplyQueue.Commit<>(toIndex, entries, proposals));
+        submit(new ApplyQueue.Commit<>(toIndex, entries, proposals), outbox);
     }
 
     /** Queues a snapshot that replaces the state. */
-    public void install(SnapshotMeta snapshot) {
-        submit(new ApplyQueue.Install<>(snapshot));
+    public void install(SnapshotMeta snapshot, Outbox outbox) {
+        submit(new ApplyQueue.Install<>(snapshot), outbox);
     }
 
     /** Requests the trial of a backup whose pieces have been queued. */
@@ -198,15 +198,15 @@ public final class Applier<R> implements Worker {
         signal.run();
     }
 
-    /** Queues a read, which runs when its index is applied. Thread-safe. */
-    public void read(Request.Read<?> read) {
+    /** Queues a read, which runs when its index is applied. The outbox is null outside a round. Thread-safe. */
+    public void read(Request.Read<?> read, @Nullable Outbox outbox) {
         requests.countRead();
-        submit(new ApplyQueue.Read<>(read));
+        submit(new ApplyQueue.Read<>(read), outbox);
     }
 
-    private void submit(ApplyQueue.Work<R> work) {
+    private void submit(ApplyQueue.Work<R> work, @Nullable Outbox outbox) {
         queue.add(work);
-        signal.run();
+        Outbox.wake(signal, outbox);
     }
 
     /**

@@ -11,7 +11,6 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.LogPosition;
 import io.jangada.core.model.SnapshotMeta;
-import io.jangada.node.LocalNode;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +48,7 @@ public final class StateRestorer {
     public record Trial(long index, long holdNanos, CompletableFuture<Void> verdict) {}
 
     private final StateMachine<?> machine;
-    private final LocalNode.Ports ports;
+    private final Stores ports;
     private final UserCalls calls;
     private final SnapshotTrigger trigger;
     private final AtomicReference<@Nullable Trial> requested = new AtomicReference<>();
@@ -57,7 +56,7 @@ public final class StateRestorer {
     private boolean tentative;
     private long undoAtNanos;
 
-    StateRestorer(StateMachine<?> machine, LocalNode.Ports ports, UserCalls calls, SnapshotTrigger trigger) {
+    StateRestorer(StateMachine<?> machine, Stores ports, UserCalls calls, SnapshotTrigger trigger) {
         this.machine = machine;
         this.ports = ports;
         this.calls = calls;
@@ -68,7 +67,7 @@ public final class StateRestorer {
      * Returns the last entry in the state machine's own store. Returns index 0 if the store may have the state of a
      * trial, so that the node starts from its snapshot.
      */
-    public static LogPosition trustedPosition(StateMachine<?> machine, LocalNode.Ports ports) {
+    public static LogPosition trustedPosition(StateMachine<?> machine, Stores ports) {
         LogPosition applied = new LogPosition(machine.lastApplied(), machine.lastAppliedTerm());
         if (applied.index() == 0 || !mayBeTrial(applied.index(), ports)) {
             return applied;
@@ -85,7 +84,7 @@ public final class StateRestorer {
      * Only a trial gives a state machine the index of a piece. After a trial that has failed halfway, it can have an
      * earlier index, and then a piece follows the newest snapshot.
      */
-    private static boolean mayBeTrial(long index, LocalNode.Ports ports) {
+    private static boolean mayBeTrial(long index, Stores ports) {
         long snapshotIndex = ports.snapshots().newest().map(SnapshotMeta::index).orElse(0L);
         Storage log = ports.storage();
         if (index < snapshotIndex && index == log.recovered().firstIndex() - 1) {

@@ -116,7 +116,6 @@ final class WaitingRequests<R> {
         }
         stages.completed(results.size(), results.get(0).proposal());
         delivering = true;
-        inbox.batching().beginDelivery();
         calls.begin("a callback of propose");
         try {
             for (Result<R> result : results) {
@@ -126,7 +125,6 @@ final class WaitingRequests<R> {
         } finally {
             calls.end();
         }
-        inbox.resultsDelivered();
         delivering = false;
         results.clear();
     }

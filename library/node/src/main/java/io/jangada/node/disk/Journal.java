@@ -11,6 +11,8 @@ import io.jangada.node.Worker;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.WriteTimer;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.Outbox;
+import io.jangada.node.thread.Rounds;
 import io.jangada.node.thread.WorkerRunner;
 import java.io.IOException;
 import java.util.Queue;
@@ -36,6 +38,7 @@ public final class Journal implements Worker {
 
     private final Storage storage;
     private final Inbox<?> inbox;
+    private final Clock clock;
     private final WriteTimer timer;
     private final Checkpoints checkpoints;
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(64);
@@ -54,6 +57,7 @@ public final class Journal implements Worker {
     public Journal(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
         this.storage = storage;
         this.inbox = inbox;
+        this.clock = clock;
         this.timer = new WriteTimer(meters);
         this.checkpoints = new Checkpoints(storage, clock);
     }
@@ -70,7 +74,7 @@ public final class Journal implements Worker {
     /** Leaves the steps to the journal of the host, if the storage shares its syncs. Call it before the start. */
     public void joinIfShared(SharedJournal host) {
         if (storage.sharesSync()) {
-            sharedRunner = host.runnerFor(this);
+            sharedRunner = host.add(this, null, clock, Rounds.Placement.IN_ROUNDS);
         }
     }
 
@@ -85,15 +89,15 @@ public final class Journal implements Worker {
     }
 
     /** Queues a batch. Called by the loop. The core's limit for uncommitted bytes bounds the queue. */
-    public void submit(WriteBatch batch) {
+    public void submit(WriteBatch batch, Outbox outbox) {
         queue.add(batch);
-        signal.run();
+        outbox.wake(signal);
     }
 
     /** Records that the log is committed up to this index. Called by the loop. */
-    public void committed(long index) {
+    public void committed(long index, Outbox outbox) {
         if (checkpoints.committed(index)) {
-            signal.run();
+            outbox.wake(signal);
         }
     }
 
@@ -126,14 +130,14 @@ public final class Journal implements Worker {
             return Long.MAX_VALUE;
         }
         writeQueued(nowNanos);
-        return syncWritten(nowNanos);
+        return syncWritten(nowNanos, null);
     }
 
-    /** Runs the first half of a step: writes the queued batches, or a checkpoint. */
-    void writeQueued(long nowNanos) {
+    /** Runs the first half of a step: writes the queued batches, or a checkpoint. Returns whether it had batches. */
+    boolean writeQueued(long nowNanos) {
         if (failed) {
             queue.clear();
-            return;
+            return false;
         }
         try {
             long committed = checkpoints.commitIndex();
@@ -151,15 +155,11 @@ public final class Journal implements Worker {
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
         }
-    }
-
-    /** Returns whether the latest step has written batches. */
-    boolean hasWritten() {
         return lastWritten > 0;
     }
 
     /** Runs the second half of a step, and returns the time of the next step. */
-    long syncWritten(long nowNanos) {
+    long syncWritten(long nowNanos, @Nullable Outbox outbox) {
         if (failed) {
             return Long.MAX_VALUE;
         }
@@ -169,7 +169,7 @@ public final class Journal implements Worker {
             }
             if (lastWritten > 0) {
                 timer.synced();
-                inbox.persisted(lastWritten);
+                inbox.persisted(lastWritten, outbox);
                 checkpoints.plan();
             } else {
                 checkpoints.planIfOutdated();

@@ -84,6 +84,7 @@ final class GroupContacts {
             members = current.isMember(status.self()) ? current.members() : List.of();
             inContact.retainAll(members);
             outdated = true;
+            groups.rowChanged();
         }
         long identity = current.identity() != 0 ? current.identity() : committedIdentity;
         if (status.membership().index() <= status.commitIndex()) {
@@ -147,6 +148,8 @@ final class GroupContacts {
             PeerHost host = heartbeats.peer(node);
             GroupRow other = host == null ? null : host.row(group);
             if (host != null && other != null && own.hasSameLeader(other)) {
+                // The report to that node can be lost, so the contact must keep this leader from becoming idle.
+                outdated = true;
                 action.accept(node, host.heardAtNanos());
             }
         }

@@ -15,6 +15,7 @@ import io.jangada.core.message.MovedNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges one heartbeat in each interval with each other host. It names the term and the leader of all groups, and
- * replaces the heartbeats of the idle ones.
+ * Exchanges one heartbeat in each interval with each other host. It names the term and the leader of their common
+ * groups, and replaces the heartbeats of the idle ones.
  */
 @ReadsExtensions
 public final class HostHeartbeats implements Worker, MessageReceiver {
@@ -60,6 +61,7 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     private long nextNoticeNanos;
     private volatile Function<GroupId, Membership> lastMembers = group -> Membership.NONE;
     private long reportedLagNanos;
+    private LeaderPolicy reportedPolicy = LeaderPolicy.PASSIVE;
     /** True if an error has interrupted the update of the table. */
     private boolean incomplete;
 
@@ -88,14 +90,19 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     }
 
     private PeerHost add(NodeId host) {
-        return peers.computeIfAbsent(host, key -> new PeerHost(key, this::rowChanged));
+        return peers.computeIfAbsent(host, key -> new PeerHost(key, group -> rowChanged(key, group)));
     }
 
-    private void rowChanged(GroupId group) {
+    private void rowChanged(NodeId host, GroupId group) {
+        PeerHost peer = peers.get(host);
         if (group.equals(GROUP)) {
             updateDraining();
         } else {
             groups.wake(group);
+        }
+        // The part of the table for that host may have changed.
+        if (group.equals(GROUP) ? peer != null && peer.needsAllRows() : groups.runsWithout(group, host)) {
+            groups.rowChanged();
         }
     }
 
@@ -195,7 +202,9 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
                 peer.expire(timing.electionTimeoutMinNanos(), nowNanos);
                 // Other hosts get heartbeats only on demand, so that two former peers do not keep each other connected.
                 if (alive && (members.contains(id) || peer.awaitsAnswer() || leadsWaitingNode(id, peer))) {
-                    transport.send(GROUP, Extensions.formFor(transport, peer.next(self, id, version, table)));
+                    transport.send(
+                            GROUP,
+                            Extensions.formFor(transport, peer.next(self, id, version, () -> tableFor(id, peer))));
                 } else if (!members.contains(id) && peer.isSilent()) {
                     peers.remove(id);
                 }
@@ -206,6 +215,20 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
             }
         }
         return nextNanos;
+    }
+
+    /** Returns the rows of the groups that have this host as a member, that it reports, or that have no leader. */
+    private Map<Long, GroupRow> tableFor(NodeId host, PeerHost peer) {
+        Map<Long, GroupRow> part = new HashMap<>(table);
+        if (!peer.needsAllRows()) {
+            // A replica without a leader may look for later members, which accept it only after its row.
+            part.entrySet()
+                    .removeIf(row -> !row.getValue().leader().isNone()
+                            && peer.row(new GroupId(row.getKey())) == null
+                            && groups.runsWithout(new GroupId(row.getKey()), host));
+        }
+        new HostRow(reportedPolicy, reportedLagNanos, leaders - PeerHost.leadersIn(part, self), true).addTo(part);
+        return part;
     }
 
     private void reportMoves(NodeId host, PeerHost peer) {
@@ -236,7 +259,7 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
         // The fitness is read after the rows, so that no table offers a restarted group before it can lead.
         boolean fit = groups.reportFitness();
         LeaderPolicy reported = current == LeaderPolicy.SPREADS && !fit ? LeaderPolicy.PASSIVE : current;
-        new HostRow(reported, reportedLagNanos).addTo(table);
+        reportedPolicy = reported;
         if (announced.policy() != current) {
             announced = new Announced(current, next);
         }

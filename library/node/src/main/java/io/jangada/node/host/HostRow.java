@@ -8,18 +8,26 @@ import java.util.Map;
  * The state of a host itself. It is the row of group 0 in the heartbeats, which older versions neither send nor read.
  *
  * @param lagNanos the {@link LoopLag} of the host, or 0 if it is too short to disturb an election
+ * @param otherLeaders the number of groups that the host leads and whose rows the receiver does not get
+ * @param readsParts false for a version that needs the rows of all groups to count the leaders of a host
  */
-record HostRow(LeaderPolicy policy, long lagNanos) {
-    static final HostRow ABSENT = new HostRow(LeaderPolicy.PASSIVE, 0);
+record HostRow(LeaderPolicy policy, long lagNanos, int otherLeaders, boolean readsParts) {
+    static final HostRow ABSENT = new HostRow(LeaderPolicy.PASSIVE, 0, 0, false);
 
     void addTo(Map<Long, GroupRow> table) {
-        if (!equals(ABSENT)) {
-            table.put(HostHeartbeats.GROUP.value(), new GroupRow(lagNanos, false, policy.code(), NodeId.NONE));
-        }
+        NodeId count = otherLeaders == 0 ? NodeId.NONE : NodeId.of(otherLeaders);
+        table.put(HostHeartbeats.GROUP.value(), new GroupRow(lagNanos, readsParts, policy.code(), count));
     }
 
-    static HostRow in(Map<Long, GroupRow> table) {
-        GroupRow row = table.get(HostHeartbeats.GROUP.value());
-        return row == null ? ABSENT : new HostRow(LeaderPolicy.of(row.term()), Math.max(0, row.identity()));
+    /** Removes this row from a table, and returns it. */
+    static HostRow takeFrom(Map<Long, GroupRow> table) {
+        GroupRow row = table.remove(HostHeartbeats.GROUP.value());
+        return row == null
+                ? ABSENT
+                : new HostRow(
+                        LeaderPolicy.of(row.term()),
+                        Math.max(0, row.identity()),
+                        (int) row.leader().value(),
+                        row.committed());
     }
 }

@@ -1,7 +1,9 @@
 package io.jangada.node.host;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.spi.Clock;
 import io.jangada.core.message.GroupRow;
+import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
 import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
@@ -24,15 +26,16 @@ public final class HostedGroups implements Worker {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     private final HostMemory memory = new HostMemory();
-    private final SharedJournal journal = new SharedJournal();
+    private final SharedJournal journal;
     private final LoopLag loopLag;
     private long nextNanos;
     private volatile boolean reportedFit;
     private long passes;
 
-    public HostedGroups(long nowNanos) {
-        nextNanos = nowNanos;
-        loopLag = new LoopLag(nowNanos);
+    public HostedGroups(Clock clock) {
+        journal = new SharedJournal(clock);
+        nextNanos = clock.nanoTime();
+        loopLag = new LoopLag(nextNanos);
     }
 
     public HostMemory memory() {
@@ -70,6 +73,12 @@ public final class HostedGroups implements Worker {
         if (loop != null) {
             loop.wake();
         }
+    }
+
+    /** Returns whether a group runs here, and does not have this host as a member. */
+    boolean runsWithout(GroupId group, NodeId host) {
+        HostedLoop loop = loops.get(group);
+        return loop != null && !loop.leadership().membership().isMember(host);
     }
 
     void wakeLeaders() {

@@ -2,6 +2,7 @@ package io.jangada.node.host;
 
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Timing;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
@@ -11,6 +12,7 @@ import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.request.Inbox;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,7 @@ final class HostedLoop extends LoopTimers {
 
     private volatile long commitIndex;
     private long turns;
+    private Set<NodeId> draining = Set.of();
     /** The number of the turn that runs; 0 between turns. */
     private volatile long runningTurn;
 
@@ -78,9 +81,17 @@ final class HostedLoop extends LoopTimers {
     }
 
     @Override
+    public long checkIntervalNanos(Timing timing) {
+        return Math.max(timing.heartbeatIntervalNanos(), steadyDelayNanos);
+    }
+
+    @Override
     public void turnStarts() {
         runningTurn = ++turns;
-        raft.setDraining(leadership.drainingHosts());
+        if (!draining.equals(leadership.drainingHosts())) {
+            draining = leadership.drainingHosts();
+            raft.setDraining(draining);
+        }
         contacts.refresh(onContact);
     }
 
@@ -126,9 +137,13 @@ final class HostedLoop extends LoopTimers {
     }
 
     @Override
-    public long turnEnded(RaftStatus status) {
+    public void turnEnded() {
         runningTurn = 0;
         loopLag.turnEnded();
+    }
+
+    @Override
+    public long deadlineNanos(RaftStatus status) {
         if (contacts.publish(status)) {
             return raft.nextDeadline();
         }
@@ -162,8 +177,8 @@ final class HostedLoop extends LoopTimers {
         return contacts.row();
     }
 
-    /** Thread-safe. */
-    boolean isIdle() {
+    @Override
+    public boolean isIdle() {
         return idle && row() != null;
     }
 

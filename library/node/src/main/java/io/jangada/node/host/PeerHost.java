@@ -4,9 +4,11 @@ import io.jangada.api.GroupId;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.model.NodeId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,17 +112,27 @@ final class PeerHost {
         return awaitsAnswer;
     }
 
+    synchronized boolean needsAllRows() {
+        return version != 0 && !hostRow.readsParts();
+    }
+
     synchronized boolean isSilent() {
         return version == 0;
     }
 
-    private void replace(long newVersion, Map<Long, GroupRow> next) {
+    private void replace(long newVersion, Map<Long, GroupRow> sent) {
         Map<Long, GroupRow> previous = table;
+        HostRow previousRow = hostRow;
+        boolean previouslyAll = needsAllRows();
+        Map<Long, GroupRow> next = new HashMap<>(sent);
         version = newVersion;
+        hostRow = HostRow.takeFrom(next);
         table = next;
-        hostRow = HostRow.in(next);
-        leaders = leadersIn(next, id);
+        leaders = leadersIn(next, id) + hostRow.otherLeaders();
         withoutLeader = withoutLeaderIn(next);
+        if (!hostRow.equals(previousRow) || needsAllRows() != previouslyAll) {
+            changed.accept(HostHeartbeats.GROUP);
+        }
         next.forEach((group, row) -> {
             if (!row.equals(previous.get(group))) {
                 changed.accept(new GroupId(group));
@@ -133,10 +145,10 @@ final class PeerHost {
     }
 
     /** Returns the next heartbeat for this host. A silent host gets no table, because it may never answer. */
-    synchronized HostHeartbeat next(NodeId self, NodeId host, long ownVersion, Map<Long, GroupRow> ownTable) {
+    synchronized HostHeartbeat next(NodeId self, NodeId host, long ownVersion, Supplier<Map<Long, GroupRow>> ownTable) {
         boolean needsTable = (answers || version != 0) && acknowledged != ownVersion;
         answers = false;
         awaitsAnswer = false;
-        return new HostHeartbeat(self, host, ownVersion, version, needsTable ? ownTable : null);
+        return new HostHeartbeat(self, host, ownVersion, version, needsTable ? ownTable.get() : null);
     }
 }

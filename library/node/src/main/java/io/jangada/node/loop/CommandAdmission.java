@@ -1,23 +1,30 @@
 package io.jangada.node.loop;
 
+import io.jangada.api.StorageSpace;
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.RaftException;
 import io.jangada.api.spi.Clock;
+import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Limits;
+import io.jangada.core.model.SpaceLevel;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenProposals;
+import io.jangada.node.request.RequestErrors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the limits for unfinished commands on the thread of the caller. A command that is rejected there is not copied
- * and costs the loop nothing.
+ * Decides whether this node accepts a command of its clients. It checks the limits on the thread of the caller, so a
+ * rejected command is not copied and costs the loop nothing.
  *
  * <p>The limits are large, for bursts. In a lasting overload, full queues only add latency and garbage collection. So
  * for a second after each rejection, the node accepts only the commands that keep it busy.
  *
- * <p>Concurrent callers can exceed a limit slightly, so {@link RequestSubmitter} and the core check again. Thread-safe.
+ * <p>Each concurrent caller can exceed a limit by one call. Thread-safe.
  */
-public final class CommandAdmission {
+final class CommandAdmission {
     static final int COMMANDS_IN_OVERLOAD = 10_000;
     static final long OVERLOAD_NANOS = 1_000_000_000;
 
@@ -30,7 +37,7 @@ public final class CommandAdmission {
     private final Clock clock;
     private volatile long rejectedAtNanos;
 
-    public CommandAdmission(
+    CommandAdmission(
             NodeConfig config,
             Inbox<?> inbox,
             OpenProposals<?> open,
@@ -53,12 +60,44 @@ public final class CommandAdmission {
         return inbox.requestBytes() + open.weight() + applier.entryBytes() + requests * GroupMemory.REQUEST_BYTES;
     }
 
-    /** Returns whether the next command must be rejected, and records it if so. */
-    boolean rejects() {
-        // Commands move from the inbox to the open ones, so this order counts none of them twice.
+    /**
+     * Returns the reason why a command exceeds a limit, or null.
+     *
+     * @param earlier the number of accepted commands of the same call, which are not queued yet
+     * @param earlierBytes their weight
+     */
+    @Nullable
+    RaftException rejection(byte[] command, int earlier, long earlierBytes) {
+        if (command.length > limits.maxCommandBytes()) {
+            return RequestErrors.tooLarge(command, limits.maxCommandBytes());
+        }
+        if (isOverloaded(earlier, earlierBytes)) {
+            return RequestErrors.overloaded();
+        }
+        long heldBytes = earlierBytes + (long) earlier * GroupMemory.REQUEST_BYTES;
+        boolean fits = inbox.memory().admitsRequest(heldBytes, command.length + GroupMemory.REQUEST_BYTES);
+        return fits ? null : RequestErrors.noMemory();
+    }
 
-        int commands = open.size() + inbox.waitingProposals();
-        long bytes = open.weight() + inbox.batching().queuedBytes();
+    /** Returns the reason why a node in this state cannot submit a queued command, or null. */
+    @Nullable
+    RaftException rejection(byte[] command, RaftStatus status, @Nullable String whyExcluded, StorageSpace space) {
+        if (whyExcluded != null) {
+            return new NotLeaderException(whyExcluded);
+        }
+        if (applier.isWitness()) {
+            return RequestErrors.witness(status);
+        }
+        // The core checks the space too, but only this node knows the sizes for the message.
+        boolean low = space.level() == SpaceLevel.EXHAUSTED || (space.level() == SpaceLevel.SCARCE && status.leads());
+        return low && (space.isFull() || !config.raft().freesSpace().test(command))
+                ? RequestErrors.noSpace(space)
+                : null;
+    }
+
+    private boolean isOverloaded(int earlier, long earlierBytes) {
+        int commands = open.size() + inbox.queuedCommands() + earlier;
+        long bytes = open.weight() + inbox.queuedBytes() + earlierBytes;
         long unapplied = executor.unapplied();
         boolean full = commands >= config.inboxCapacity()
                 || bytes >= limits.maxUncommittedBytes()

@@ -21,8 +21,10 @@ import io.jangada.node.observe.Meters;
 import io.jangada.node.request.CommandStages;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
+import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,8 @@ public final class EffectExecutor<R> {
     private volatile long passedToApplier;
 
     private boolean identityIsUncommitted;
+    private Outbox outbox = new Outbox();
+    private BiConsumer<String, Throwable> onFailure = (what, cause) -> {};
 
     public EffectExecutor(
             GroupId group,
@@ -74,13 +78,25 @@ public final class EffectExecutor<R> {
         this.passedToApplier = startIndex;
     }
 
-    /** Passes a message to the transport. The protocol tolerates duplicates. */
+    /** Sets the outbox of the rounds, and the receiver of the exceptions of the transport. */
+    void handOverTo(Outbox ofRounds, BiConsumer<String, Throwable> failures) {
+        outbox = ofRounds;
+        onFailure = failures;
+    }
+
+    /** Passes a message to the transport at the end of the round. The protocol tolerates duplicates. */
     void send(Message message) {
         transmit(complete(message));
     }
 
     private void transmit(Message message) {
-        transport.send(group, Extensions.formFor(transport, message));
+        outbox.send(() -> {
+            try {
+                transport.send(group, Extensions.formFor(transport, message));
+            } catch (RuntimeException | Error e) {
+                onFailure.accept("its transport threw an exception. A transport must drop what it cannot send", e);
+            }
+        });
     }
 
     /** Adds the replicas to a message, and the applied index, which the core does not know. */
@@ -108,7 +124,7 @@ public final class EffectExecutor<R> {
     void execute(Effects effects, long nowNanos) {
         WriteBatch write = effects.write();
         if (write != null) {
-            journal.submit(write);
+            journal.submit(write, outbox);
         }
         for (var message : effects.messages()) {
             send(message);
@@ -184,7 +200,7 @@ public final class EffectExecutor<R> {
         for (Request.Read<?> read = requests.reads().takeReached(passedToApplier);
                 read != null;
                 read = requests.reads().takeReached(passedToApplier)) {
-            applier.read(read);
+            applier.read(read, outbox);
         }
         if (requests.changes().awaits(passedToApplier)) {
             requests.changes()
@@ -192,13 +208,13 @@ public final class EffectExecutor<R> {
                             raft.membershipAt(passedToApplier),
                             passedToApplier,
                             raft.status().term())
-                    .forEach(applier::read);
+                    .forEach(change -> applier.read(change, outbox));
         }
     }
 
     private void install(SnapshotMeta snapshot) {
         requests.proposals().coveredBySnapshot(snapshot.index());
-        applier.install(snapshot);
+        applier.install(snapshot, outbox);
         passedToApplier = snapshot.index();
     }
 
@@ -217,9 +233,9 @@ public final class EffectExecutor<R> {
         // memory.
         boolean lagging = unapplied() > MAX_QUEUED_ENTRIES || applier.isMemoryShort(maxQueuedBytes);
         List<Entry> entries = lagging ? List.of() : raft.entries(passedToApplier + 1, toIndex, APPLY_BYTES);
-        applier.commit(toIndex, entries, proposals);
+        applier.commit(toIndex, entries, proposals, outbox);
         raft.entriesTaken(toIndex);
-        journal.committed(toIndex);
+        journal.committed(toIndex, outbox);
         passedToApplier = toIndex;
     }
 

@@ -47,7 +47,6 @@ public final class InboxWriter<R> {
     public InboxWriter(
             CurrentConfig config,
             Inbox<R> inbox,
-            CommandAdmission admission,
             NodeLoop<R> loop,
             Applier<R> applier,
             NodeLifecycle<R> lifecycle,
@@ -56,7 +55,7 @@ public final class InboxWriter<R> {
             Clock clock) {
         this.config = config;
         this.inbox = inbox;
-        this.admission = admission;
+        this.admission = loop.admission();
         this.loop = loop;
         this.applier = applier;
         this.lifecycle = lifecycle;
@@ -68,47 +67,35 @@ public final class InboxWriter<R> {
     /** Queues a copy of a command. */
     public CompletableFuture<R> propose(
             byte[] command, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
-        RaftException why = rejection(command);
+        RaftException why = rejection(command, 0, 0);
         return why != null ? failed(why) : submit(command.clone(), appended, timeout).future;
     }
 
     /** Queues a command whose array becomes part of this node's log. Do not modify the array after this call. */
     public CompletableFuture<R> proposeOwned(byte[] command, Duration timeout) {
-        RaftException why = rejection(command);
+        RaftException why = rejection(command, 0, 0);
         return why != null ? failed(why) : submit(command, null, timeout).future;
     }
 
     public CompletableFuture<ResultAt<R>> proposeForPosition(byte[] command) {
-        RaftException why = rejection(command);
+        RaftException why = rejection(command, 0, 0);
         return why != null
                 ? failed(why)
                 : submit(command.clone(), null, config.requestTimeout()).resultAt();
     }
 
-    private boolean isTooLarge(byte[] command) {
-        return command.length > config.raft().limits().maxCommandBytes();
-    }
-
-    /** Returns the reason why a command is rejected at once, or null. */
-    private @Nullable RaftException rejection(byte[] command) {
-        if (isTooLarge(command)) {
-            return RequestErrors.tooLarge(command, config.raft().limits().maxCommandBytes());
+    /** Returns the reason why a command is rejected at once, or null. A retry on a stopped node cannot succeed. */
+    private @Nullable RaftException rejection(byte[] command, int earlier, long earlierBytes) {
+        RaftException why = admission.rejection(command, earlier, earlierBytes);
+        if (!(why instanceof OverloadedException)) {
+            return why;
         }
-        if (isOverloaded()) {
-            return RequestErrors.overloaded();
-        }
-        return lacksMemory(0, command.length) ? RequestErrors.noMemory() : null;
+        Failure failure = loop.failure();
+        return lifecycle.isClosed() ? RequestErrors.closed() : failure != null ? failure.toException() : why;
     }
 
-    private boolean isOverloaded() {
-        // A failed or closed node reports that instead, because a retry cannot succeed.
-        return lifecycle.isRunning() && loop.failure() == null && admission.rejects();
-    }
-
-    private boolean lacksMemory(long earlierBytes, int contentBytes) {
-        return !lifecycle.isClosed()
-                && loop.failure() == null
-                && !inbox.memory().admitsRequest(earlierBytes, contentBytes + GroupMemory.REQUEST_BYTES);
+    private boolean lacksMemoryForRead() {
+        return loop.failure() == null && !inbox.memory().admitsRequest(0, GroupMemory.REQUEST_BYTES);
     }
 
     /** Returns a future that has failed with this exception, which then names the group. */
@@ -123,7 +110,7 @@ public final class InboxWriter<R> {
     private Request.Propose<R> submit(
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
         Request.Propose<R> proposal = proposal(owned, appended, timeout, clock.nanoTime());
-        submit(proposal, () -> inbox.offer(proposal));
+        submit(List.of(proposal));
         return proposal;
     }
 
@@ -145,20 +132,17 @@ public final class InboxWriter<R> {
         long nowNanos = clock.nanoTime();
         List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
         List<Request.Propose<R>> batch = new ArrayList<>(all.size());
-        RaftException overload = isOverloaded() ? RequestErrors.overloaded() : null;
+        RaftException overload = null;
         long bytes = 0;
         for (byte[] command : all) {
-            if (overload == null && !isTooLarge(command) && lacksMemory(bytes, command.length)) {
-                overload = RequestErrors.noMemory();
-            }
-            if (isTooLarge(command)) {
-                futures.add(failed(
-                        RequestErrors.tooLarge(command, config.raft().limits().maxCommandBytes())));
-            } else if (overload != null) {
-                futures.add(failed(overload));
+            RaftException why = overload != null ? overload : rejection(command, batch.size(), bytes);
+            if (why != null) {
+                // An overload ends the batch, because a later command must not overtake one that is retried.
+                overload = why instanceof OverloadedException ? why : null;
+                futures.add(failed(why));
             } else {
-                bytes += command.length + GroupMemory.REQUEST_BYTES;
                 Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);
+                bytes += next.weight;
                 futures.add(next.future);
                 batch.add(next);
             }
@@ -169,13 +153,19 @@ public final class InboxWriter<R> {
 
     /** Submits commands through one place in the queue. */
     private void submit(List<Request.Propose<R>> batch) {
-        batch.forEach(this::attach);
+        long weight = 0;
+        for (int i = 0; i < batch.size(); i++) {
+            attach(batch.get(i));
+            weight += batch.get(i).weight;
+            if (i > 0) {
+                batch.get(i - 1).follow(batch.get(i));
+            }
+        }
         if (lifecycle.isClosed()) {
             batch.forEach(command -> command.future.completeExceptionally(RequestErrors.closed()));
-        } else if (inbox.offerBatch(batch)) {
+        } else if (!batch.isEmpty()) {
+            inbox.add(batch.get(0), batch.size(), weight);
             lifecycle.requestQueued();
-        } else {
-            batch.forEach(command -> command.future.completeExceptionally(RequestErrors.overloaded()));
         }
     }
 
@@ -185,7 +175,13 @@ public final class InboxWriter<R> {
     }
 
     public void barrier(Request.Read<?> read) {
-        submit(read, () -> inbox.offerBarrier(read));
+        submit(read, () -> {
+            boolean fits = inbox.queuedCommands() < config.inboxCapacity();
+            if (fits) {
+                inbox.add(new Inbox.Barrier<>(read), 1, 0);
+            }
+            return fits;
+        });
     }
 
     public void operation(GroupOperation operation) {
@@ -210,7 +206,7 @@ public final class InboxWriter<R> {
         if (failure != null) {
             read.fail(failure.toException());
         } else {
-            applier.read(read);
+            applier.read(read, null);
         }
         return true;
     }
@@ -220,7 +216,7 @@ public final class InboxWriter<R> {
         attach(request);
         if (lifecycle.isClosed()) {
             request.future().completeExceptionally(RequestErrors.closed());
-        } else if (request instanceof Request.Read<?> && lacksMemory(0, 0)) {
+        } else if (request instanceof Request.Read<?> && lacksMemoryForRead()) {
             request.future().completeExceptionally(RequestErrors.noMemory());
         } else if (queue.getAsBoolean()) {
             lifecycle.requestQueued();

@@ -60,12 +60,22 @@ public final class LoopMeter {
         }
     }
 
+    /** Returns the argument for {@link #turnEnded}. */
+    long turnStarts() {
+        return meters.isOn() ? meters.nanoTime() : Long.MIN_VALUE;
+    }
+
+    void turnEnded(long startNanos) {
+        if (startNanos != Long.MIN_VALUE) {
+            meters.loopWorked(meters.nanoTime() - startNanos);
+        }
+    }
+
     /** @param members the progress of the other members; empty if this node does not lead */
-    void turnEnded(RaftStatus status, List<PeerProgress> members, long startNanos, long endNanos) {
+    void measure(RaftStatus status, List<PeerProgress> members, long endNanos) {
         if (!meters.isOn()) {
             return;
         }
-        meters.loopWorked(endNanos - startNanos);
         outdated = endNanos - nextNanos < 0;
         if (!outdated) {
             nextNanos = endNanos + INTERVAL_NANOS;

@@ -42,7 +42,7 @@ public final class LoopReports {
     private final PublishedProgress progress;
     private final MemberContacts contacts;
     private boolean removed;
-    private boolean rejected;
+    private NodeId rejecting = NodeId.NONE;
     private Health health = Health.RUNNING;
     private volatile boolean heardFromLeader;
     /** The time of the last message of a leader, or of the start. */
@@ -110,6 +110,16 @@ public final class LoopReports {
         return progress.latest();
     }
 
+    /** Returns whether a step has changed only indexes, about which no listener is informed. */
+    boolean isReported(RaftStatus previous, RaftStatus current, Raft raft) {
+        return current.term() == previous.term()
+                && current.role() == previous.role()
+                && current.leader().equals(previous.leader())
+                && current.membership().equals(previous.membership())
+                && raft.isRemoved() == removed
+                && raft.rejectedBy().equals(rejecting);
+    }
+
     /** Reports the changes of a step. */
     void statusChanged(RaftStatus previous, RaftStatus current, boolean nowRemoved) {
         long term = current.term();
@@ -137,8 +147,8 @@ public final class LoopReports {
 
     /** Logs that a peer has begun to reject this node, and returns whether that is so. */
     boolean isNewlyRejected(NodeId self, NodeId rejectedBy) {
-        boolean begins = !rejected && !rejectedBy.isNone();
-        rejected = !rejectedBy.isNone();
+        boolean begins = rejecting.isNone() && !rejectedBy.isNone();
+        rejecting = rejectedBy;
         if (begins) {
             LOG.error(inGroup("{}"), RequestErrors.rejected(self, rejectedBy));
         }

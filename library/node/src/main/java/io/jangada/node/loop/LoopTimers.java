@@ -2,6 +2,7 @@ package io.jangada.node.loop;
 
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Timing;
 import io.jangada.node.apply.CallWatchdog;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +36,26 @@ public class LoopTimers {
         return calls != null && calls.hasCalls();
     }
 
+    /** Returns the longest time for which the turns of a busy node run without checks. */
+    public long checkIntervalNanos(Timing timing) {
+        return timing.heartbeatIntervalNanos();
+    }
+
     public void turnStarts() {}
+
+    public void turnEnded() {}
+
+    /** Returns whether the latest checks have planned no tick. Thread-safe. */
+    public boolean isIdle() {
+        return false;
+    }
 
     public boolean isTickDue(RaftStatus status, long nowNanos) {
         return raft.nextDeadline() - nowNanos <= 0;
     }
 
     /** Returns the time of the next turn that the core needs. */
-    public long turnEnded(RaftStatus status) {
+    public long deadlineNanos(RaftStatus status) {
         return raft.nextDeadline();
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.node.loop;
 
-import io.jangada.api.GroupId;
 import io.jangada.api.internal.GroupScope;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.model.NodeId;
@@ -15,7 +14,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.ExecutorRunner;
-import io.jangada.node.thread.GroupWorker;
+import io.jangada.node.thread.Rounds;
 import io.jangada.node.thread.SharedThreads;
 import io.jangada.node.thread.WorkerRunner;
 import io.jangada.node.thread.WorkerThread;
@@ -32,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class NodeLifecycle<R> {
     private final NodeId self;
     private final NodeLoop<R> loop;
+
+    /** Runs the loop, unless a pool does. */
+    private final Rounds rounds;
+
     private final Journal journal;
     private final Applier<R> applier;
     private final BackgroundWorker background;
@@ -66,10 +69,12 @@ public final class NodeLifecycle<R> {
         this.callbacks = callbacks;
         this.appendListeners = appendListeners;
         this.clock = clock;
+        this.rounds = new Rounds(loop.roleName(), clock);
+        rounds.add(loop, callbacks.group(), clock, Rounds.Placement.IN_ROUNDS).start();
     }
 
     public List<Worker> workers() {
-        return List.of(loop, journal, applier, background, snapshots);
+        return List.of(rounds, journal, applier, background, snapshots);
     }
 
     /**
@@ -81,21 +86,21 @@ public final class NodeLifecycle<R> {
         String name = "jangada-" + self + "-";
         start(
                 () -> callbacks.start(name + "callbacks"),
-                worker -> worker == loop && loopExecutor != null
+                worker -> worker == rounds && loopExecutor != null
                         ? new ExecutorRunner(worker, clock, loopExecutor)
                         : new WorkerThread(worker, clock, name + worker.roleName()));
     }
 
     public void startOn(SharedThreads pool) {
-        GroupId group = callbacks.group();
+        int lane = pool.nextLane();
         start(
                 () -> callbacks.startOn(pool.callbacks()),
-                worker ->
-                        pool.runnerFor(group == null ? worker : new GroupWorker(group, worker), kindOf(worker), clock));
+                worker -> pool.runnerFor(
+                        worker == rounds ? rounds.release() : worker, kindOf(worker), clock, callbacks.group(), lane));
     }
 
     private SharedThreads.Kind kindOf(Worker worker) {
-        if (worker == loop) {
+        if (worker == rounds) {
             return SharedThreads.Kind.LOOP;
         }
         if (worker == applier) {
@@ -126,7 +131,7 @@ public final class NodeLifecycle<R> {
     }
 
     /** Returns whether the node has been started and is not closed. */
-    boolean isRunning() {
+    private boolean isRunning() {
         return !closed && !runners.isEmpty();
     }
 

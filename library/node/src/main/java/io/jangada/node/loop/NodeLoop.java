@@ -28,6 +28,7 @@ import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
+import io.jangada.node.thread.Outbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,9 +45,12 @@ import org.slf4j.LoggerFactory;
  * process can be paused at any point. With an older time, a heartbeat would seem to have arrived before it was sent,
  * and this node could vote while the leader still has a lease.
  *
+ * <p>A <em>turn</em> handles only the input. The <em>checks</em> of timers, deadlines, contacts and meters follow it if
+ * they are due, if one of their inputs has changed, or if they have not run for a while.
+ *
  * <p>Never blocks, and owns no thread: the simulator runs the same class.
  */
-public final class NodeLoop<R> implements Worker {
+public final class NodeLoop<R> implements Worker, Outbox.User {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
     private static final int MESSAGES_PER_TURN = 256;
     private static final Event TICK = new Event.Tick();
@@ -70,6 +74,15 @@ public final class NodeLoop<R> implements Worker {
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
     private RaftStatus raftStatus;
+
+    private long checkIntervalNanos;
+    private boolean checksAreDue = true;
+    private long checkedAtNanos;
+
+    /** The time of the next checks, and the deadline of the core from which it was computed. */
+    private long dueNanos;
+
+    private long coreDeadlineNanos;
 
     public NodeLoop(
             NodeConfig config,
@@ -97,6 +110,7 @@ public final class NodeLoop<R> implements Worker {
         this.status = new PublishedStatus(statusOf(Health.RUNNING), applier::appliedIndex, disk::status, callbacks);
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
         this.initialConfig = config;
+        this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
         this.times = new TimeEntries(applier, clock);
         this.blocked = new BlockedLeader(config.raft().timing().electionTimeoutMaxNanos());
     }
@@ -151,6 +165,15 @@ public final class NodeLoop<R> implements Worker {
         return peer.isNone() ? null : RequestErrors.rejected(raftStatus.self(), peer);
     }
 
+    CommandAdmission admission() {
+        return submitter.admission;
+    }
+
+    @Override
+    public void handOverTo(Outbox outbox) {
+        executor.handOverTo(outbox, inbox::failed);
+    }
+
     /** Makes this loop run the checks of a watchdog. Only a node with threads of its own needs one. */
     void watchCalls(CallWatchdog calls) {
         timers.watchCalls(calls);
@@ -158,10 +181,10 @@ public final class NodeLoop<R> implements Worker {
 
     @Override
     public long runOnce(long nowNanos) {
-        long dueNanos = Long.MAX_VALUE;
+        long startNanos = meter.turnStarts();
         if (failure == null) {
             try {
-                dueNanos = turn();
+                turn();
             } catch (RuntimeException | Error e) {
                 fail(
                         "the protocol violated one of its invariants. This is a bug in Jangada: please report it with"
@@ -175,33 +198,56 @@ public final class NodeLoop<R> implements Worker {
             return timers.checkCalls(clock.nanoTime());
         }
         inbox.memory().turnEnded(raft, requests.reads().size());
-        long endNanos = clock.nanoTime();
-        meter.turnEnded(raftStatus, reports.progress(), nowNanos, endNanos);
-        long deadline = Math.min(timers.turnEnded(raftStatus), requests.nextDeadline(endNanos));
-        deadline = Math.min(deadline, Math.min(dueNanos, inbox.batching().deadlineNanos()));
-        return inbox.isEmpty() ? Math.min(deadline, timers.beforeWaiting(endNanos)) : nowNanos;
+        meter.turnEnded(startNanos);
+        timers.turnEnded();
+        return inbox.isEmpty() ? dueNanos : nowNanos;
     }
 
-    /** Returns the time at which the timers need the next turn. */
-    private long turn() {
+    private void turn() {
+        checksAreDue |= inbox.pollWake() || disk.status().stall().isThere();
         timers.turnStarts();
         takeReports();
         takeMessages();
-        if (failure == null) {
-            // Before the commands, so that those which follow the call of a restore are rejected.
-            advanceRestore(clock.nanoTime());
-        }
-        submitter.takeAll();
-        if (failure == null) {
+        // Before the commands, so that those which follow the call of a restore are rejected.
+        advanceRestore();
+        boolean tookRequests = submitter.takeAll();
+        if (tookRequests && failure == null) {
             // Reads that need no round of heartbeats are ready without a step.
             executor.passReachedRequests();
         }
-        if (timers.isTickDue(raftStatus, clock.nanoTime())) {
+        long nowNanos = clock.nanoTime();
+        if (checksAreDue || nowNanos >= dueNanos || nowNanos - checkedAtNanos >= checkIntervalNanos) {
+            runChecks(nowNanos);
+        } else {
+            planChecks(tookRequests, nowNanos);
+        }
+        submitter.releaseBarriers();
+    }
+
+    /** Makes the next checks earlier if the input of this turn requires that. */
+    private void planChecks(boolean tookRequests, long nowNanos) {
+        long coreNanos = raft.nextDeadline();
+        if (coreNanos - coreDeadlineNanos < 0) {
+            dueNanos = Math.min(dueNanos, coreNanos);
+        }
+        if (tookRequests) {
+            dueNanos = Math.min(dueNanos, requests.nextDeadline(nowNanos));
+        }
+        if (raftStatus.leads()) {
+            // The progress of the members must be at most one heartbeat interval old.
+            reports.turnEnded(raft, raftStatus, nowNanos);
+        }
+        if (timers.isIdle()) {
+            dueNanos = Math.min(dueNanos, checkedAtNanos + checkIntervalNanos);
+        }
+    }
+
+    private void runChecks(long startNanos) {
+        if (timers.isTickDue(raftStatus, startNanos)) {
             step(TICK);
         }
         long nowNanos = clock.nanoTime();
         submitter.submit(requests.expire(raftStatus, nowNanos));
-        submitter.releaseBarriers();
         reports.turnEnded(raft, raftStatus, nowNanos);
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
@@ -215,16 +261,23 @@ public final class NodeLoop<R> implements Worker {
             step(time);
             times.attempted(raftStatus, nowNanos);
         }
-        return Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
+        meter.measure(raftStatus, reports.progress(), nowNanos);
+        checksAreDue = false;
+        checkedAtNanos = nowNanos;
+        coreDeadlineNanos = raft.nextDeadline();
+        dueNanos = Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
+        dueNanos = Math.min(dueNanos, Math.min(timers.deadlineNanos(raftStatus), requests.nextDeadline(nowNanos)));
+        dueNanos = Math.min(dueNanos, timers.beforeWaiting(nowNanos));
     }
 
-    private void advanceRestore(long nowNanos) {
+    private void advanceRestore() {
         RestoreRequest request = inbox.restore();
-        if (request != null) {
+        if (request != null && failure == null) {
+            checksAreDue = true;
             if (restore == null) {
                 restore = new RestoreSteps(request, initialConfig, this, applier, inbox);
             }
-            if (restore.run(nowNanos)) {
+            if (restore.run(clock.nanoTime())) {
                 restore = null;
             }
         }
@@ -232,6 +285,7 @@ public final class NodeLoop<R> implements Worker {
 
     private void takeReports() {
         for (Inbox.Report report = inbox.pollReport(); report != null && failure == null; report = inbox.pollReport()) {
+            checksAreDue |= !(report instanceof Inbox.Persisted || report instanceof Inbox.Space);
             if (report instanceof Inbox.Persisted persisted) {
                 // The core comes first: it may have to count its own vote before a message that depends on it is sent.
                 step(new Event.Persisted(persisted.sequence()));
@@ -258,6 +312,7 @@ public final class NodeLoop<R> implements Worker {
 
     private void configure(NodeConfig config) {
         requests.configure(config);
+        checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
         reports.setTiming(config.raft().timing());
         blocked.setTimeoutNanos(config.raft().timing().electionTimeoutMaxNanos());
         step(new Event.Reconfigure(config.raft().timing(), config.raft().snapshots()));
@@ -267,6 +322,7 @@ public final class NodeLoop<R> implements Worker {
 
     private void spaceMeasured(StorageSpace space) {
         if (disk.spaceMeasured(space)) {
+            checksAreDue = true;
             step(new Event.Space(space.level(), space.isFull()));
             if (failure == null) {
                 publishDiskStatus();
@@ -324,10 +380,20 @@ public final class NodeLoop<R> implements Worker {
         }
         RaftStatus previous = raftStatus;
         raftStatus = raft.status();
+        boolean changed = !reports.isReported(previous, raftStatus, raft);
         // Before the effects, so that the caller of a request that they complete sees its result in the status.
-        status.update(statusOf(Health.RUNNING));
+        if (changed) {
+            status.update(statusOf(Health.RUNNING));
+        } else {
+            status.advance(raftStatus);
+        }
         executor.execute(effects, nowNanos);
-        statusChanged(previous, raftStatus);
+        checksAreDue |= changed
+                || !effects.refused().isEmpty()
+                || previous.commitIndex() < raftStatus.membership().index();
+        if (changed) {
+            statusChanged(previous, raftStatus);
+        }
     }
 
     private void statusChanged(RaftStatus previous, RaftStatus current) {

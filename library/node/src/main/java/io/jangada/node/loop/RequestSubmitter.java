@@ -1,8 +1,6 @@
 package io.jangada.node.loop;
 
 import io.jangada.api.ReadLevel;
-import io.jangada.api.StorageSpace;
-import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.error.ReadTimeoutException;
 import io.jangada.api.spi.Clock;
@@ -14,7 +12,6 @@ import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.node.NodeConfig;
@@ -51,6 +48,7 @@ final class RequestSubmitter<R> {
     private final Applier<R> applier;
     private final DiskHealth disk;
     private final LoopMeter meter;
+    final CommandAdmission admission;
     private final Clock clock;
     /** The answers that were not sent, in order. If there are too many, the oldest are dropped. */
     private final Deque<Message> answers = new ArrayDeque<>();
@@ -73,31 +71,26 @@ final class RequestSubmitter<R> {
         this.applier = applier;
         this.disk = disk;
         this.meter = meter;
+        this.admission = new CommandAdmission(config, inbox, requests.proposals(), executor, applier, clock);
         this.clock = clock;
     }
 
     /**
      * Takes the waiting requests, up to a limit: clients that never pause must not keep the loop from its heartbeats.
-     * The others wait for the next turn.
+     * The others wait for the next turn. Returns whether there were any.
      */
-    void takeAll() {
+    boolean takeAll() {
+        if (!inbox.hasRequests()) {
+            return false;
+        }
         OpenRequests.Batch<R> batch = new OpenRequests.Batch<>();
         long nowNanos = clock.nanoTime();
-        updateBatching(nowNanos);
-        if (inbox.hasDueCommands()) {
-            takeProposals(batch);
-            inbox.batching().taken(nowNanos);
-        }
+        takeProposals(batch);
         takeReads(batch, nowNanos);
         meter.requestsTaken(batch);
         submit(batch);
         takeOperations();
-        updateBatching(nowNanos);
-    }
-
-    private void updateBatching(long nowNanos) {
-        RaftStatus status = loop.raftStatus();
-        inbox.batching().update(status.leads() && status.persistedIndex() < status.lastIndex(), nowNanos);
+        return true;
     }
 
     private void takeProposals(OpenRequests.Batch<R> batch) {
@@ -109,6 +102,7 @@ final class RequestSubmitter<R> {
             if (next instanceof Request.Propose<R> first) {
                 taken += forEachInBatch(first, take);
             } else if (next instanceof Inbox.Barrier<R> barrier) {
+                inbox.count(-1, 0);
                 requests.addBarrier(barrier.read());
                 taken++;
             }
@@ -120,27 +114,17 @@ final class RequestSubmitter<R> {
         int size = 0;
         for (Request.Propose<R> next = first; next != null; size++) {
             Request.Propose<R> following = next.takeNext();
-            inbox.batching().addBytes(-next.weight);
+            inbox.count(-1, -next.weight);
             action.accept(next);
             next = following;
-        }
-        if (size > 1) {
-            inbox.batchTaken(size);
         }
         return size;
     }
 
     private void take(Request.Propose<R> next, OpenRequests.Batch<R> batch) {
-        String excluded = loop.whyExcluded();
-        if (executor.unapplied() > config.maxUnappliedEntries()
-                || !requests.proposals().hasRoom()) {
-            next.fail(RequestErrors.overloaded());
-        } else if (excluded != null) {
-            next.fail(new NotLeaderException(excluded));
-        } else if (applier.isWitness()) {
-            next.fail(RequestErrors.witness(loop.raftStatus()));
-        } else if (lacksSpace(next.command())) {
-            next.fail(RequestErrors.noSpace(disk.space()));
+        RaftException why = admission.rejection(next.command(), loop.raftStatus(), loop.whyExcluded(), disk.space());
+        if (why != null) {
+            next.fail(why);
         } else {
             requests.add(next);
             batch.proposals().add(next);
@@ -198,17 +182,6 @@ final class RequestSubmitter<R> {
         return taken < REQUESTS_PER_TURN ? poll.get() : null;
     }
 
-    /**
-     * Returns whether the command would be rejected for lack of disk space. The core checks this too, but only this
-     * node knows the sizes for the error message.
-     */
-    private boolean lacksSpace(byte[] command) {
-        StorageSpace space = disk.space();
-        boolean low = space.level() == SpaceLevel.EXHAUSTED
-                || (space.level() == SpaceLevel.SCARCE && loop.raftStatus().leads());
-        return low && (space.isFull() || !config.raft().freesSpace().test(command));
-    }
-
     /** Submits requests to the core. */
     void submit(OpenRequests.Batch<R> batch) {
         if (!batch.proposals().isEmpty()) {
@@ -252,12 +225,12 @@ final class RequestSubmitter<R> {
 
     /** Fails all requests in the inbox. */
     void failAll(Supplier<RaftException> why) {
-        inbox.batching().stop();
 
         for (Inbox.Ordered<R> next = inbox.pollProposal(); next != null; next = inbox.pollProposal()) {
             if (next instanceof Request.Propose<R> first) {
                 forEachInBatch(first, command -> command.fail(why.get()));
             } else if (next instanceof Inbox.Barrier<R> barrier) {
+                inbox.count(-1, 0);
                 barrier.read().fail(why.get());
             }
         }

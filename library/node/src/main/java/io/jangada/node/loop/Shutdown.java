@@ -10,6 +10,7 @@ import io.jangada.node.apply.CallWatchdog;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.thread.CallbackExecutor;
+import io.jangada.node.thread.Rounds;
 import io.jangada.node.thread.WorkerRunner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ final class Shutdown<R> {
 
     private void await(Worker worker, WorkerRunner runner) {
         boolean ended = worker == applier ? awaitApplier(runner) : runner.awaitEnd(leftNanos());
-        if (worker == loop) {
+        if (worker instanceof Rounds) {
             if (ended) {
                 loop.closed();
             }

@@ -24,10 +24,14 @@ public final class PublishedStatus {
     private final Executor callbacks;
     private volatile NodeStatus latest;
 
+    /** The part of the status that each step changes. */
+    private volatile RaftStatus raft;
+
     /** Creates the status. The applied index and the measurements of the disk also change between steps. */
     public PublishedStatus(
             NodeStatus initial, LongSupplier appliedIndex, Supplier<DiskStatus> disk, Executor callbacks) {
         this.latest = initial;
+        this.raft = initial.raft();
         this.appliedIndex = appliedIndex;
         this.disk = disk;
         this.callbacks = callbacks;
@@ -40,12 +44,17 @@ public final class PublishedStatus {
     private NodeStatus withDisk(NodeStatus status, DiskStatus measured) {
         return new NodeStatus(
                 status.health(),
-                status.raft(),
+                raft,
                 appliedIndex.getAsLong(),
                 status.failure(),
                 measured,
                 status.removed(),
                 status.rejectedBy());
+    }
+
+    /** Records a step that concerns no listener. Only for the thread of the loop. */
+    public void advance(RaftStatus next) {
+        raft = next;
     }
 
     /** Replaces the status, unless the node is closed. Calls the listeners if the change concerns them. */
@@ -54,6 +63,7 @@ public final class PublishedStatus {
         if (previous.health() == Health.CLOSED) {
             return;
         }
+        raft = next.raft();
         latest = next;
         if (!listeners.isEmpty() && differs(previous, next)) {
             NodeStatus changed = withDisk(next, next.disk());

@@ -9,11 +9,13 @@ import io.jangada.core.step.Event;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.memory.HostMemory;
+import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jctools.queues.atomic.MpscChunkedAtomicArrayQueue;
@@ -23,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queues through which other threads reach the loop.
  *
- * <p>The queues for requests and messages are bounded: if one is full, the request is rejected or the message dropped.
- * The queue for reports of the node's own workers never rejects; it stays short, because each report answers something
- * that the loop asked for.
+ * <p>The queues for reads, operations and messages are bounded: if one is full, the request is rejected or the message
+ * dropped. {@code CommandAdmission} limits the commands. The queue for reports of the node's own workers stays short,
+ * because each report answers something that the loop asked for.
  *
  * @param <R> the result of a command
  */
@@ -67,17 +69,15 @@ public final class Inbox<R> {
     /** A read that also waits for all commands that were queued before it. */
     public record Barrier<R>(Request.Read<?> read) implements Ordered<R> {}
 
-    private final Queue<Ordered<R>> proposals;
+    private final Queue<Ordered<R>> proposals = new MpscUnboundedAtomicArrayQueue<>(CHUNK);
     private final Queue<Request.Read<?>> reads;
     private final Queue<GroupOperation> operations = new MpscAtomicArrayQueue<>(MAX_OPERATIONS);
     private final Queue<Message> messages;
     private final Queue<Report> reports = new MpscUnboundedAtomicArrayQueue<>(64);
-    private final int capacity;
     private final GroupMemory memory;
-    /** The number of commands in queued batches. */
-    private final AtomicInteger batched = new AtomicInteger();
-
-    private final CommandBatching batching = new CommandBatching();
+    private final AtomicInteger queuedCommands = new AtomicInteger();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicReference<@Nullable RestoreRequest> restore = new AtomicReference<>();
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
     private volatile Runnable signal = () -> {};
@@ -89,9 +89,7 @@ public final class Inbox<R> {
     /** @param host null if the node runs on no host. A host has many nodes, so their queues start small. */
     public Inbox(int capacity, @Nullable HostMemory host) {
         boolean growing = host != null;
-        this.capacity = capacity;
         this.memory = new GroupMemory(host);
-        proposals = queue(capacity, growing);
         reads = queue(capacity, growing);
         messages = queue(capacity, growing);
     }
@@ -106,74 +104,36 @@ public final class Inbox<R> {
         signal = callback;
     }
 
-    /** Returns false if the queue is full. */
-    public boolean offer(Request.Propose<R> proposal) {
-        return offerCommands(proposal, proposal.weight);
+    /** Queues a command and those that {@linkplain Request.Propose#follow follow} it, or a barrier. */
+    public void add(Ordered<R> first, int count, long weight) {
+        count(count, weight);
+        proposals.add(first);
+        signal.run();
     }
 
-    private boolean offerCommands(Ordered<R> first, long weight) {
-        if (!proposals.offer(first)) {
-            return false;
-        }
-        batching.addBytes(weight);
-        if (!batching.waits()) {
-            signal.run();
-        }
-        return true;
+    /** Counts commands or barriers that enter the queue, or that leave it if the numbers are negative. */
+    public void count(int count, long weight) {
+        queuedCommands.addAndGet(count);
+        queuedBytes.addAndGet(weight);
     }
 
-    public GroupMemory memory() {
-        return memory;
+    /** Returns the number of queued commands and barriers. */
+    public int queuedCommands() {
+        return queuedCommands.get();
+    }
+
+    /** Returns the weight of the queued commands. */
+    public long queuedBytes() {
+        return queuedBytes.get();
     }
 
     /** Returns the memory of the queued commands and reads. */
     public long requestBytes() {
-        long requests = (long) proposals.size() + batched.get() + reads.size();
-        return batching.queuedBytes() + requests * GroupMemory.REQUEST_BYTES;
+        return queuedBytes() + ((long) queuedCommands() + reads.size()) * GroupMemory.REQUEST_BYTES;
     }
 
-    public CommandBatching batching() {
-        return batching;
-    }
-
-    /** Records that the applier has delivered its results, so that commands need not wait for more. */
-    public void resultsDelivered() {
-        if (batching.endDelivery() && hasDueCommands()) {
-            signal.run();
-        }
-    }
-
-    /** Returns whether the loop should take commands now. A later operation ends their wait. */
-    public boolean hasDueCommands() {
-        return !proposals.isEmpty() && !(batching.waits() && operations.isEmpty());
-    }
-
-    /** Queues commands, in order, with one operation. Returns false if the queue is full. */
-    public boolean offerBatch(List<Request.Propose<R>> batch) {
-        if (batch.size() <= 1) {
-            return batch.isEmpty() || offer(batch.get(0));
-        }
-        long weight = batch.get(0).weight;
-        for (int i = 1; i < batch.size(); i++) {
-            weight += batch.get(i).weight;
-            batch.get(i - 1).follow(batch.get(i));
-        }
-        // A batch has one place in the queue, so its commands need a limit of their own.
-        if (batched.addAndGet(batch.size()) <= capacity && offerCommands(batch.get(0), weight)) {
-            return true;
-        }
-        batched.addAndGet(-batch.size());
-        return false;
-    }
-
-    /** Records that the loop has taken a batch. */
-    public void batchTaken(int size) {
-        batched.addAndGet(-size);
-    }
-
-    /** Queues a {@link Barrier}. Returns false if the queue is full. */
-    public boolean offerBarrier(Request.Read<?> barrier) {
-        return offerCommands(new Barrier<>(barrier), 0);
+    public GroupMemory memory() {
+        return memory;
     }
 
     /** Returns false if the queue is full. */
@@ -189,7 +149,7 @@ public final class Inbox<R> {
     /** Returns false if another restore is open. */
     public boolean offer(RestoreRequest request) {
         boolean accepted = restore.compareAndSet(null, request);
-        signal.run();
+        wake();
         return accepted;
     }
 
@@ -202,9 +162,15 @@ public final class Inbox<R> {
         restore.compareAndSet(request, null);
     }
 
-    /** Makes the loop run a turn. */
+    /** Makes the loop run its periodic checks at once, because one of their inputs has changed. */
     public void wake() {
+        woken.set(true);
         signal.run();
+    }
+
+    /** Returns whether {@link #wake} was called since the previous call. */
+    public boolean pollWake() {
+        return woken.get() && woken.getAndSet(false);
     }
 
     /** Asks the loop to abort the current leadership transfer. */
@@ -228,8 +194,9 @@ public final class Inbox<R> {
         return true;
     }
 
-    public void persisted(long sequence) {
-        report(new Persisted(sequence));
+    public void persisted(long sequence, @Nullable Outbox outbox) {
+        reports.add(new Persisted(sequence));
+        Outbox.wake(signal, outbox);
     }
 
     public void space(StorageSpace space) {
@@ -274,11 +241,6 @@ public final class Inbox<R> {
         return proposals.poll();
     }
 
-    /** Returns the number of queued proposals and barriers, where a batch counts as one. */
-    public int waitingProposals() {
-        return proposals.size();
-    }
-
     public Request.@Nullable Read<?> pollRead() {
         return reads.poll();
     }
@@ -320,11 +282,10 @@ public final class Inbox<R> {
 
     /** Returns whether the loop has nothing to take now. */
     public boolean isEmpty() {
-        return messages.isEmpty()
-                && reports.isEmpty()
-                && !hasDueCommands()
-                && reads.isEmpty()
-                && operations.isEmpty()
-                && !abortTransfer.get();
+        return messages.isEmpty() && reports.isEmpty() && !hasRequests();
+    }
+
+    public boolean hasRequests() {
+        return !proposals.isEmpty() || !reads.isEmpty() || !operations.isEmpty() || abortTransfer.get();
     }
 }

@@ -34,9 +34,6 @@ public final class OpenProposals<R> {
     private final AtomicLong weight = new AtomicLong();
     private final boolean holdUntilLeader;
     private long retryNanos;
-    private final int maxOpen;
-    private final long maxCommandBytes;
-    private long commandBytes;
     /** The term of this node at the latest change of the leadership. */
     private long term;
 
@@ -47,17 +44,10 @@ public final class OpenProposals<R> {
     public OpenProposals(NodeConfig config) {
         this.holdUntilLeader = config.raft().options().forwardProposals();
         configure(config);
-        this.maxOpen = config.inboxCapacity();
-        this.maxCommandBytes = config.raft().limits().maxUncommittedBytes();
     }
 
     void configure(NodeConfig config) {
         retryNanos = config.raft().timing().electionTimeoutMinNanos();
-    }
-
-    /** Returns whether another command fits. The bytes of a command count until a leader has appended it. */
-    public boolean hasRoom() {
-        return open.size() < maxOpen && commandBytes < maxCommandBytes;
     }
 
     /** Returns the number of commands. Thread-safe. */
@@ -90,7 +80,6 @@ public final class OpenProposals<R> {
         }
         open.put(id, proposal);
         changed(proposal.weight);
-        commandBytes += proposal.command().length;
     }
 
     /** Gives a held command a new id, so that a late answer to the previous submission does not match the next one. */
@@ -132,11 +121,6 @@ public final class OpenProposals<R> {
         return proposal != null && proposal.repeated;
     }
 
-    private void releaseCommand(Request.Propose<R> proposal) {
-        commandBytes -= proposal.command().length;
-        proposal.releaseCommand();
-    }
-
     /**
      * Records that a leader has appended a command to its log.
      *
@@ -155,7 +139,7 @@ public final class OpenProposals<R> {
             return;
         }
         // This node never submits the command again, so it does not need the bytes.
-        releaseCommand(proposal);
+        proposal.releaseCommand();
         proposal.appendedAt(position.index(), position.term());
         Request.Propose<R> displaced = byIndex.put(position.index(), proposal);
         if (displaced != null) {
@@ -224,7 +208,7 @@ public final class OpenProposals<R> {
             } else if (proposal.term == term ? status.leader().isNone() : proposal.term + 1 != term) {
                 all.remove();
                 changed(-proposal.weight);
-                releaseCommand(proposal);
+                proposal.releaseCommand();
                 removeFromIndex(proposal);
                 proposal.fail(leadershipChangedError(proposal));
             }
@@ -283,12 +267,11 @@ public final class OpenProposals<R> {
         open.clear();
         changed(-weight.get());
         byIndex.clear();
-        commandBytes = 0;
     }
 
     private void fail(Request.Propose<R> proposal, RaftException why) {
         remove(proposal);
-        releaseCommand(proposal);
+        proposal.releaseCommand();
         removeFromIndex(proposal);
         proposal.fail(why);
     }

@@ -140,7 +140,7 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         }
 
         /** Adds a command to the batch of this one, directly after it. */
-        void follow(Propose<R> other) {
+        public void follow(Propose<R> other) {
             next = other;
         }
 

@@ -7,13 +7,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a worker that never blocks on the only thread of an executor, which also has other work. */
 public final class ExecutorRunner implements WorkerRunner {
-    private static final long POLL_NANOS = 100_000;
-
     private final Worker worker;
     private final Clock clock;
     private final ScheduledExecutorService executor;
@@ -101,25 +98,8 @@ public final class ExecutorRunner implements WorkerRunner {
     }
 
     @Override
-    public boolean isCurrent() {
-        return Thread.currentThread().equals(running);
-    }
-
-    @Override
     public void stop() {
         stopping = true;
-    }
-
-    @Override
-    public boolean awaitEnd(long nanos) {
-        long untilNanos = System.nanoTime() + nanos;
-        while (running != null) {
-            if (untilNanos - System.nanoTime() <= 0) {
-                return false;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        return true;
     }
 
     @Override

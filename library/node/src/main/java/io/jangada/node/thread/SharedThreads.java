@@ -2,23 +2,21 @@ package io.jangada.node.thread;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.node.Worker;
-import io.jangada.node.WorkerPool;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of a {@link WorkerPool}. Thread-safe. */
+/** The threads of a {@code WorkerPool}. Thread-safe. */
 public final class SharedThreads {
     /** The kinds of work. Each has its own threads, so that slow work does not block urgent work. */
     public enum Kind {
@@ -27,11 +25,10 @@ public final class SharedThreads {
         DISK,
         SNAPSHOT,
         CATCH_UP,
-        USER,
-        /** State machines whose recent steps were slow. Listeners share their threads. */
-        SLOW_USER
+        USER
     }
 
+    private static final long STUCK_CHECK_MILLIS = 50;
     private static final int MAX_THREADS = 1_024;
     private static final long CHECK_MILLIS = 100;
     /** Ordinary snapshots take longer than callbacks, and more of them at once would only compete for the disk. */
@@ -40,7 +37,13 @@ public final class SharedThreads {
     private static final ThreadLocal<@Nullable SharedThreads> OWNER = new ThreadLocal<>();
 
     private final Map<Kind, Executor> executors = new EnumMap<>(Kind.class);
-    private final List<ExecutorService> fixed = new ArrayList<>();
+    private final List<Lane> loops = new ArrayList<>();
+    private final List<Lane> appliers = new ArrayList<>();
+    private final AtomicInteger nodes = new AtomicInteger();
+
+    /** The timer of the workers that never run in rounds. */
+    private final Rounds alarms = new Rounds("timer", Clock.SYSTEM);
+
     private final List<GrowingExecutor> growing = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer;
     private final GrowingExecutor userCode;
@@ -49,18 +52,19 @@ public final class SharedThreads {
         timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, name + "-timer"));
         timer.setRemoveOnCancelPolicy(true);
         userCode = growing(name + "-user", userThreads, CHECK_MILLIS);
+        new ExecutorRunner(alarms, Clock.SYSTEM, timer).start();
     }
 
     /** Starts a pool whose threads have names that begin with this one. */
-    public static SharedThreads start(String name, WorkerPool.Sizes sizes) {
-        SharedThreads pool = new SharedThreads(name, sizes.disks());
-        pool.addThreads(Kind.LOOP, name + "-loop", sizes.loops());
+    public static SharedThreads start(String name, int loops, int disks, int slow) {
+        SharedThreads pool = new SharedThreads(name, disks);
+        pool.addLanes(pool.loops, name + "-loop", loops);
+        pool.addLanes(pool.appliers, name + "-user-rounds", loops);
         pool.executors.put(Kind.SHARED_LOG, pool.growing(name + "-log", 1, CHECK_MILLIS));
-        pool.executors.put(Kind.DISK, pool.growing(name + "-disk", sizes.disks(), CHECK_MILLIS));
-        pool.executors.put(Kind.SNAPSHOT, pool.growing(name + "-snapshot", sizes.slow(), SLOW_CHECK_MILLIS));
-        pool.executors.put(Kind.CATCH_UP, pool.growing(name + "-catch-up", sizes.slow(), SLOW_CHECK_MILLIS));
-        pool.executors.put(Kind.USER, pool.growing(name + "-user-quick", sizes.disks(), CHECK_MILLIS));
-        pool.executors.put(Kind.SLOW_USER, pool.userCode);
+        pool.executors.put(Kind.DISK, pool.growing(name + "-disk", disks, CHECK_MILLIS));
+        pool.executors.put(Kind.SNAPSHOT, pool.growing(name + "-snapshot", slow, SLOW_CHECK_MILLIS));
+        pool.executors.put(Kind.CATCH_UP, pool.growing(name + "-catch-up", slow, SLOW_CHECK_MILLIS));
+        pool.executors.put(Kind.USER, pool.growing(name + "-user-quick", disks, CHECK_MILLIS));
         return pool;
     }
 
@@ -74,11 +78,13 @@ public final class SharedThreads {
         return pool;
     }
 
-    private void addThreads(Kind kind, String name, int threads) {
-        // Each worker is in the queue at most once, so the number of workers bounds the queue.
-        ExecutorService executor = Executors.newFixedThreadPool(threads, named(name));
-        fixed.add(executor);
-        executors.put(kind, executor);
+    private void addLanes(List<Lane> lanes, String name, int count) {
+        ThreadFactory threads = named(name);
+        for (int i = 0; i < count; i++) {
+            lanes.add(new Lane(new Rounds(name, Clock.SYSTEM), threads));
+        }
+        timer.scheduleWithFixedDelay(
+                () -> lanes.forEach(Lane::relieve), STUCK_CHECK_MILLIS, STUCK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private GrowingExecutor growing(String name, int threads, long checkMillis) {
@@ -103,10 +109,27 @@ public final class SharedThreads {
         return OWNER.get() == this;
     }
 
+    /** Returns the number of the threads that own the next node. */
+    public int nextLane() {
+        return loops.isEmpty() ? 0 : Math.floorMod(nodes.getAndIncrement(), loops.size());
+    }
+
+    /** Returns a runner for a worker that belongs to no group. */
     public WorkerRunner runnerFor(Worker worker, Kind kind, Clock clock) {
+        return runnerFor(worker, kind, clock, null, 0);
+    }
+
+    public WorkerRunner runnerFor(Worker worker, Kind kind, Clock clock, @Nullable GroupId group, int lane) {
+        if (kind == Kind.LOOP && !loops.isEmpty()) {
+            return loops.get(lane).rounds.add(worker, group, clock, Rounds.Placement.IN_ROUNDS);
+        }
         Executor executor = requireNonNull(executors.get(kind));
-        Executor slow = requireNonNull(executors.get(kind == Kind.USER ? Kind.SLOW_USER : kind));
-        return new PooledRunner(worker, executor, slow, timer, clock);
+        if (kind == Kind.USER && !appliers.isEmpty()) {
+            Rounds.Placement byDuration = nanos ->
+                    nanos < Rounds.SHORT_STEP_NANOS ? null : nanos < Rounds.SLOW_STEP_NANOS ? executor : userCode;
+            return appliers.get(lane).rounds.add(worker, group, clock, byDuration);
+        }
+        return alarms.add(worker, group, clock, nanos -> executor);
     }
 
     /** Returns the executor for listeners and callbacks. */
@@ -117,7 +140,37 @@ public final class SharedThreads {
     /** Ends each thread after its current step. */
     public void close() {
         timer.shutdownNow();
-        fixed.forEach(ExecutorService::shutdown);
+        loops.forEach(Lane::close);
+        appliers.forEach(Lane::close);
         growing.forEach(GrowingExecutor::close);
+    }
+
+    /** The thread of some rounds. If a step blocks while other work waits, a new thread continues the rounds. */
+    private static final class Lane {
+        private final Rounds rounds;
+        private final ThreadFactory threads;
+        private WorkerThread thread;
+        private boolean closed;
+
+        Lane(Rounds rounds, ThreadFactory threads) {
+            this.rounds = rounds;
+            this.threads = threads;
+            this.thread = new WorkerThread(rounds, Clock.SYSTEM, threads);
+            thread.start();
+        }
+
+        synchronized void relieve() {
+            if (!closed && rounds.isStuck()) {
+                thread.stop();
+                rounds.disperse();
+                thread = new WorkerThread(rounds, Clock.SYSTEM, threads);
+                thread.start();
+            }
+        }
+
+        synchronized void close() {
+            closed = true;
+            thread.stop();
+        }
     }
 }

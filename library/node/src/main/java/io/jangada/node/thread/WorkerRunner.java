@@ -1,5 +1,6 @@
 package io.jangada.node.thread;
 
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link WorkerThread} owns its thread, and wakes it without a lock or a task.
  *   <li>{@link ExecutorRunner} shares the thread of the network, and lets it serve the sockets between two steps.
- *   <li>{@link PooledRunner} runs on any thread of a pool, and uses a lock so that its steps do not overlap.
+ *   <li>{@link Rounds.Member} shares the rounds of a thread with other groups, or runs on any thread of a pool.
  * </ul>
  */
 public interface WorkerRunner {
@@ -16,13 +17,27 @@ public interface WorkerRunner {
     void start();
 
     /** Returns whether the calling thread runs a step of the worker. */
-    boolean isCurrent();
+    default boolean isCurrent() {
+        return Thread.currentThread().equals(thread());
+    }
 
     /** Begins no further step. Returns without waiting for the current one; work that is still queued is not done. */
     void stop();
 
     /** Waits for the last step after {@link #stop}, at most this long. Returns whether it has ended. */
-    boolean awaitEnd(long nanos);
+    default boolean awaitEnd(long nanos) {
+        long untilNanos = System.nanoTime() + nanos;
+        boolean interrupted = false;
+        while (thread() != null && untilNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(200_000);
+            // With the interrupt status set, the thread would not sleep.
+            interrupted |= Thread.interrupted();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return thread() == null;
+    }
 
     /** Returns the thread that runs a step of the worker, or null if none does. */
     @Nullable

@@ -2,6 +2,7 @@ package io.jangada.node.thread;
 
 import io.jangada.api.spi.Clock;
 import io.jangada.node.Worker;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,13 @@ public final class WorkerThread implements WorkerRunner {
     private volatile boolean stopping;
 
     public WorkerThread(Worker worker, Clock clock, String name) {
+        this(worker, clock, task -> new Thread(task, name));
+    }
+
+    WorkerThread(Worker worker, Clock clock, ThreadFactory threads) {
         this.worker = worker;
         this.clock = clock;
-        this.thread = new Thread(this::run, name);
+        this.thread = threads.newThread(this::run);
         worker.onWork(this::wake);
     }
 
@@ -57,34 +62,9 @@ public final class WorkerThread implements WorkerRunner {
     }
 
     @Override
-    public boolean isCurrent() {
-        return Thread.currentThread() == thread;
-    }
-
-    @Override
     public void stop() {
         stopping = true;
         LockSupport.unpark(thread);
-    }
-
-    @Override
-    public boolean awaitEnd(long nanos) {
-        long untilNanos = System.nanoTime() + nanos;
-        boolean interrupted = false;
-        long left = nanos;
-        while (thread.isAlive() && left > 0) {
-            try {
-                // At least 1 ms, because join(0) waits without a limit.
-                thread.join(left / 1_000_000 + 1);
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-            left = untilNanos - System.nanoTime();
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        return !thread.isAlive();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.jangada.core.model.LogState;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class JournalCheckpointTest {
     private static final long MILLI = 1_000_000;
 
+    private final Outbox outbox = new Outbox();
     private final List<String> calls = new ArrayList<>();
     private long nowNanos;
     private long syncMillis = 1;
@@ -35,7 +37,7 @@ class JournalCheckpointTest {
 
     private long writeAfter(long millis) {
         sequence++;
-        journal.submit(new WriteBatch(sequence, null, WriteBatch.KEEP_ALL, List.of(Entry.noOp(sequence, 1))));
+        journal.submit(new WriteBatch(sequence, null, WriteBatch.KEEP_ALL, List.of(Entry.noOp(sequence, 1))), outbox);
         return runAfter(millis);
     }
 
@@ -43,7 +45,7 @@ class JournalCheckpointTest {
     void aBusyJournalSyncsOncePerWrite() {
         for (int i = 0; i < 3; i++) {
             writeAfter(10);
-            journal.committed(sequence);
+            journal.committed(sequence, outbox);
             runAfter(10);
         }
         assertThat(calls).containsExactly("write", "sync", "write", "sync", "write", "checkpoint 2", "sync");
@@ -52,7 +54,7 @@ class JournalCheckpointTest {
     @Test
     void anIdleJournalWritesOneCheckpointAndThenHasNoDeadline() {
         assertThat(writeAfter(0)).isEqualTo(51 * MILLI);
-        journal.committed(1);
+        journal.committed(1, outbox);
         assertThat(runAfter(50)).isEqualTo(Long.MAX_VALUE);
         runAfter(1_000);
         assertThat(calls).containsExactly("write", "sync", "checkpoint 1", "sync");
@@ -71,8 +73,10 @@ class JournalCheckpointTest {
     void aLateCommitWakesTheJournal() {
         writeAfter(0);
         runAfter(50);
+        outbox.handOver();
         signals = 0;
-        journal.committed(1);
+        journal.committed(1, outbox);
+        outbox.handOver();
         assertThat(signals).isOne();
         assertThat(runAfter(0)).isEqualTo(nowNanos + 50 * MILLI);
         runAfter(50);

@@ -10,6 +10,7 @@ import io.jangada.core.model.LogState;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class SharedJournalTest implements Clock {
     private static final long MILLIS = 1_000_000;
 
-    private final SharedJournal shared = new SharedJournal();
+    private final SharedJournal shared = new SharedJournal(this);
+    private final Outbox outbox = new Outbox();
     private final List<String> calls = new ArrayList<>();
     private long nowNanos;
 
@@ -39,10 +41,10 @@ class SharedJournalTest implements Clock {
 
     @Test
     void allWaitingGroupsWriteBeforeTheFirstSyncs() {
-        started("a").submit(batch());
-        started("b").submit(batch());
+        started("a").submit(batch(), outbox);
+        started("b").submit(batch(), outbox);
         Journal stopped = started("stopped");
-        stopped.submit(batch());
+        stopped.submit(batch(), outbox);
         requireNonNull(stopped.sharedRunner()).stop();
         shared.runOnce(nowNanos);
         assertThat(calls).containsExactly("write a", "write b", "sync a", "sync b");
@@ -53,7 +55,7 @@ class SharedJournalTest implements Clock {
         long deadlineNanos = 0;
         for (String name : List.of("a", "b")) {
             nowNanos += 5 * MILLIS;
-            started(name).submit(batch());
+            started(name).submit(batch(), outbox);
             deadlineNanos = shared.runOnce(nowNanos);
         }
         calls.clear();
@@ -64,10 +66,11 @@ class SharedJournalTest implements Clock {
 
     @Test
     void aCheckpointWaitsWhileOtherGroupsWriteButNotForEver() {
-        started("quiet").submit(batch());
+        started("quiet").submit(batch(), outbox);
         Journal busy = started("busy");
         while (!calls.contains("checkpoint quiet") && nowNanos < 1_000 * MILLIS) {
-            busy.submit(batch());
+            busy.submit(batch(), outbox);
+            outbox.handOver();
             shared.runOnce(nowNanos);
             nowNanos += 10 * MILLIS;
         }
@@ -83,8 +86,8 @@ class SharedJournalTest implements Clock {
             step.run();
             calls.add("unlock");
         });
-        started("a").submit(batch());
-        started("b").submit(batch());
+        started("a").submit(batch(), outbox);
+        started("b").submit(batch(), outbox);
 
         shared.runOnce(nowNanos);
 

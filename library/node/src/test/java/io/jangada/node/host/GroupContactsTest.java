@@ -26,7 +26,7 @@ class GroupContactsTest {
     private static final NodeId SELF = NodeId.of(1);
     private static final NodeId LEADER = NodeId.of(2);
 
-    private final HostedGroups groups = new HostedGroups(0);
+    private final HostedGroups groups = new HostedGroups(() -> 0);
     private final HostHeartbeats heartbeats =
             new HostHeartbeats(SELF, new NoPeers(), Timing.DEFAULT, () -> 0, groups, 1);
     private final GroupContacts contacts = new GroupContacts(GroupId.FIRST, groups, heartbeats);
@@ -42,7 +42,7 @@ class GroupContactsTest {
     private void hear(NodeId host, long term, long lagNanos) {
         Map<Long, GroupRow> table = new HashMap<>();
         table.put(GroupId.FIRST.value(), new GroupRow(0, false, term, SELF));
-        new HostRow(LeaderPolicy.PASSIVE, lagNanos).addTo(table);
+        new HostRow(LeaderPolicy.PASSIVE, lagNanos, 0, true).addTo(table);
         heartbeats.receive(ExtensionCodec.encode(new HostHeartbeat(host, SELF, term, 0, table)));
         contacts.rowChanged();
         contacts.refresh((member, atNanos) -> {});

@@ -23,7 +23,6 @@ import io.jangada.node.MemoryStorage;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SharedTransport;
 import io.jangada.node.Worker;
-import io.jangada.node.loop.NodeLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,6 +73,7 @@ final class VirtualHosts {
     long groupMessages;
     long hostBytes;
     long loopTurns;
+    long workerRuns;
 
     private final Map<Long, SharedTransport> hosts = new HashMap<>();
     private final Map<Place, LocalNode<String>> nodes = new LinkedHashMap<>();
@@ -206,7 +206,8 @@ final class VirtualHosts {
         for (Task task : tasks) {
             if (task.deadlineNanos <= nowNanos && !task.running && !isBlocked(task)) {
                 worked = true;
-                loopTurns += task.worker instanceof NodeLoop<?> ? 1 : 0;
+                workerRuns++;
+                loopTurns += task.worker.roleName().equals("loop") ? 1 : 0;
                 task.deadlineNanos = Long.MAX_VALUE;
                 task.running = true;
                 long next = task.worker.runOnce(nowNanos);

@@ -25,6 +25,7 @@ import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
+import io.jangada.node.apply.Stores;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.SnapshotWorker;
@@ -34,6 +35,7 @@ import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
+import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -72,7 +74,8 @@ public final class EffectHarness {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);
         journal = new Journal(storage, inbox, meters, () -> 0);
-        applier = new Applier<>(machine, ports, inbox, trigger, recovery, meters);
+        applier =
+                new Applier<>(machine, new Stores(storage, snapshots, ports.clock()), inbox, trigger, recovery, meters);
         background = new BackgroundWorker(storage, snapshots, inbox, observers, meters);
         workers = List.of(journal, applier, background, writer);
         requests = new OpenRequests<>(config, 1);
@@ -118,7 +121,10 @@ public final class EffectHarness {
     }
 
     public void carryOut(Effects effects) {
+        Outbox outbox = new Outbox();
+        executor.handOverTo(outbox, inbox::failed);
         executor.execute(effects, nowNanos);
+        outbox.handOver();
     }
 
     public void runAll() {

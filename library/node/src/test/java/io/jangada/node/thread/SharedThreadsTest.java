@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SharedThreadsTest {
     private static final long MILLISECOND = 1_000_000;
 
-    private final SharedThreads pool = SharedThreads.start("test", new WorkerPool.Sizes(2, 1, 1));
+    private final SharedThreads pool = SharedThreads.start("test", 2, 1, 1);
 
     @AfterEach
     void close() {
@@ -150,6 +150,42 @@ class SharedThreadsTest {
         await(otherRan);
         end(blocked);
         end(other);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOOP", "USER"})
+    void aStepThatBlocksInARoundDoesNotBlockTheOtherGroups(SharedThreads.Kind kind) {
+        CountDownLatch blocks = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        Scripted blocked = workerOf(() -> {
+            blocks.countDown();
+            await(release);
+        });
+        CountDownLatch otherRan = new CountDownLatch(1);
+        WorkerRunner first = startInRounds(kind, blocked);
+        await(blocks);
+        WorkerRunner other = startInRounds(kind, workerOf(otherRan::countDown));
+        await(otherRan);
+        release.countDown();
+        end(first);
+        end(other);
+    }
+
+    /** The clock stands still, so the first step is short, and the second one runs in a round. */
+    private WorkerRunner startInRounds(SharedThreads.Kind kind, Worker second) {
+        AtomicInteger steps = new AtomicInteger();
+        Scripted worker = workerOf(() -> {
+            if (steps.incrementAndGet() == 2) {
+                second.runOnce(0);
+            }
+        });
+        WorkerRunner runner = pool.runnerFor(worker, kind, () -> 0);
+        runner.start();
+        while (steps.get() == 0) {
+            Thread.onSpinWait();
+        }
+        worker.signal.run();
+        return runner;
     }
 
     private WorkerRunner start(SharedThreads.Kind kind, Runnable step) {

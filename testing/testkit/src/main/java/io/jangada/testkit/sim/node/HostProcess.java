@@ -13,6 +13,8 @@ import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.SharedTransport;
 import io.jangada.node.Worker;
+import io.jangada.node.thread.Outbox;
+import io.jangada.node.thread.Rounds;
 import io.jangada.storage.SharedLog;
 import io.jangada.storage.disk.Disk;
 import io.jangada.testkit.sim.FaultPlan;
@@ -54,12 +56,16 @@ final class HostProcess implements HostEnvironment {
 
     private boolean ended;
 
+    /** Owns the loops of the further groups, as a thread of a pool does. */
+    private final Rounds rounds;
+
     HostProcess(SimWorld world, SimHost host, DriftingClock clock, Pause pause, SimRandom chance) {
         this.world = world;
         this.host = host;
         this.clock = clock;
         this.pause = pause;
         this.chance = chance;
+        this.rounds = new Rounds("loop", clock);
     }
 
     SharedLog log() {
@@ -139,6 +145,10 @@ final class HostProcess implements HostEnvironment {
             }
             runner.start();
         }
+        Pause.Task task = new Pause.Task(SharedTransport.HOST_GROUP, Part.LOOP);
+        Runner loops = new Runner(rounds, task, () -> chance.exponential(LOOP_DELAY_NANOS), () -> true, () -> {});
+        runners.addFirst(loops);
+        loops.start();
         shared = created;
         return created;
     }
@@ -188,8 +198,13 @@ final class HostProcess implements HostEnvironment {
                     () -> delayNanos(part, replica),
                     isRunning,
                     observation);
-            runners.addFirst(runner);
-            runner.start();
+            if (part == Part.LOOP) {
+                rounds.add(new InRounds(runner), replica.groupId(), clock, Rounds.Placement.IN_ROUNDS)
+                        .start();
+            } else {
+                runners.addFirst(runner);
+                runner.start();
+            }
         }
     }
 
@@ -217,6 +232,42 @@ final class HostProcess implements HostEnvironment {
             paused.forEach(Runner::wake);
             paused.clear();
         });
+    }
+
+    /** The loop of a further group, with the pauses and the observation of its runner. */
+    private final class InRounds implements Worker, Outbox.User {
+        private final Runner runner;
+        private final Worker loop;
+
+        InRounds(Runner runner) {
+            this.runner = runner;
+            this.loop = ((Rounds) runner.worker).release();
+        }
+
+        @Override
+        public long runOnce(long nowNanos) {
+            if (ended || !runner.isRunning.getAsBoolean()) {
+                return Long.MAX_VALUE;
+            }
+            long deadlineNanos = runner.turn(loop);
+            runner.observation.run();
+            return deadlineNanos;
+        }
+
+        @Override
+        public void handOverTo(Outbox outbox) {
+            ((Outbox.User) loop).handOverTo(outbox);
+        }
+
+        @Override
+        public String roleName() {
+            return loop.roleName();
+        }
+
+        @Override
+        public void onWork(Runnable signal) {
+            loop.onWork(signal);
+        }
     }
 
     /** Runs a worker when it has work or its deadline has come, and at no other time. */
@@ -281,10 +332,15 @@ final class HostProcess implements HostEnvironment {
                     // This part may already use the effects of the paused loop. So report them first.
                     observation.run();
                 }
-                long startNanos = world.scheduler().now();
-                turned(pause.turn(task, clock, worker::runOnce));
-                world.stats().host(HostEvent.TURN_PAUSED, world.scheduler().now() > startNanos ? 1 : 0);
+                turned(turn(worker));
             }
+        }
+
+        private long turn(Worker target) {
+            long startNanos = world.scheduler().now();
+            long deadlineNanos = pause.turn(task, clock, target::runOnce);
+            world.stats().host(HostEvent.TURN_PAUSED, world.scheduler().now() > startNanos ? 1 : 0);
+            return deadlineNanos;
         }
 
         void runNow() {
@@ -294,9 +350,6 @@ final class HostProcess implements HostEnvironment {
         }
 
         private void turned(long deadlineNanos) {
-            if (task.part() == Part.LOOP) {
-                observation.run();
-            }
             if (deadlineNanos != Long.MAX_VALUE) {
                 plan(Math.max(world.scheduler().now() + 1_000, clock.whenIs(deadlineNanos)));
             }

@@ -1,0 +1,8 @@
+package io.jangada.node.apply;
+
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.api.spi.Storage;
+
+/** The ports of a node that the {@link Applier} uses. */
+public record Stores(Storage storage, SnapshotStore snapshots, Clock clock) {}
