@@ -161,8 +161,22 @@ class HostFoldersTest {
             assertThat(host.groups()).containsExactly(GROUP);
             mayEnd.complete(true);
             ended.join();
-            assertThat(host.remove(GROUP)).isTrue();
+            assertThat(removeAsAdvised(host)).isTrue();
             assertThat(ofGroup).doesNotExist();
+        }
+    }
+
+    /** The worker still uses the store for a moment after it has closed the state, and nothing reports its end. */
+    private static boolean removeAsAdvised(RaftHost host) throws IOException {
+        long untilNanos = System.nanoTime() + LONG.toNanos();
+        while (true) {
+            try {
+                return host.remove(GROUP);
+            } catch (IOException e) {
+                if (!String.valueOf(e.getMessage()).contains("repeat this call") || System.nanoTime() > untilNanos) {
+                    throw e;
+                }
+            }
         }
     }
 
