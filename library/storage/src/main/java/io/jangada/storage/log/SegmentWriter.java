@@ -2,6 +2,7 @@ package io.jangada.storage.log;
 
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.file.Blocks;
 import io.jangada.storage.format.Mark;
 import io.jangada.storage.format.SegmentHeader;
 import io.jangada.storage.segment.OpenSegment;
@@ -19,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. Do not use it after it has thrown an exception.
  */
 public final class SegmentWriter implements Closeable {
+    /** From about this size, the zeros for a write cost more than the allocation of its blocks. */
+    private static final int LARGE_WRITE_BYTES = 32 << 10;
+
+    private static final int FILL_AHEAD_BYTES = 4 << 20;
+
     private final Disk disk;
     private final SegmentAllocator allocator;
     private final SegmentRemover remover;
@@ -28,6 +34,12 @@ public final class SegmentWriter implements Closeable {
     private OpenSegment segment;
     /** The offset up to which the segment is synced. */
     private long durable;
+    /** The offset from which the segment may have no disk space. */
+    private long filledTo;
+
+    private final int largeBytes;
+    /** The moving average of the bytes of a sync. */
+    private long averageBytes;
 
     /**
      * Continues a segment that is durable up to this offset.
@@ -42,6 +54,8 @@ public final class SegmentWriter implements Closeable {
         this.afterWrite = afterWrite;
         this.segment = segment;
         this.durable = end;
+        this.filledTo = segment.header().capacity();
+        this.largeBytes = Math.min(LARGE_WRITE_BYTES, allocator.segmentBytes() / 8);
         this.buffer = new SegmentBuffer(disk, files.bufferBytes());
         buffer.resume(segment.file(), end);
     }
@@ -66,6 +80,15 @@ public final class SegmentWriter implements Closeable {
         return buffer.end() + bytes + Mark.ROOM <= segment.header().capacity();
     }
 
+    /** Returns whether the disk has space for this number of bytes, in this segment or in the next one. */
+    public boolean hasSpaceFor(long bytes) {
+        if (filledTo
+                < Math.min(buffer.end() + bytes + Mark.ROOM, segment.header().capacity())) {
+            return disk.usableBytes() > 2L * allocator.segmentBytes();
+        }
+        return hasRoomFor(bytes) || allocator.canCreate();
+    }
+
     /** Returns the memory to append to, with room for this number of bytes and a mark. May write earlier records. */
     public ByteBuffer reserve(int bytes) throws IOException {
         if (buffer.isFullWith(bytes)) {
@@ -88,6 +111,7 @@ public final class SegmentWriter implements Closeable {
     }
 
     private void write(long recordsEnd) throws IOException {
+        filledTo = Math.max(filledTo, Blocks.roundUp(buffer.end()));
         buffer.write(segment.file(), recordsEnd, segment.header().capacity());
         afterWrite.run();
     }
@@ -99,14 +123,33 @@ public final class SegmentWriter implements Closeable {
             mark.encodeAtBlock(buffer.bytes(), recordsEnd, segment.header().segmentId());
         }
         write(recordsEnd);
+        long bytes = recordsEnd - durable;
+        averageBytes += (bytes - averageBytes) / 8;
+        // The last write of a load is a small checkpoint. So an idle log has space for votes even on a full disk.
+        if (bytes < largeBytes && isShortOfBlocks(recordsEnd) && disk.usableBytes() > 2L * FILL_AHEAD_BYTES) {
+            fillTo(Blocks.roundUp(recordsEnd) + FILL_AHEAD_BYTES);
+        }
         segment.file().force(false);
         durable = recordsEnd;
+    }
+
+    private boolean isShortOfBlocks(long recordsEnd) {
+        return filledTo
+                < Math.min(recordsEnd + FILL_AHEAD_BYTES / 2, segment.header().capacity());
+    }
+
+    private void fillTo(long offset) throws IOException {
+        long to = Math.min(offset, segment.header().capacity());
+        if (filledTo < to) {
+            allocator.zero(segment.file(), filledTo, to);
+            filledTo = to;
+        }
     }
 
     /** Starts to prepare the next segment if this one is half full. */
     public void prepareNext() throws IOException {
         if (durable > segment.header().capacity() / 2) {
-            allocator.prepare();
+            allocator.prepare(averageBytes >= largeBytes);
         }
     }
 
@@ -115,6 +158,8 @@ public final class SegmentWriter implements Closeable {
      * interrupted write can only affect the last segment.
      */
     public void startNext(SegmentHeader header, ByteBuffer firstRecords) throws IOException {
+        // The file can become a spare one, which must have its disk space.
+        fillTo(Long.MAX_VALUE);
         OpenSegment next = allocator.create(header, firstRecords);
         OpenSegment complete = segment;
         segment = next;
@@ -123,6 +168,7 @@ public final class SegmentWriter implements Closeable {
         }
         remover.add(complete.header().number());
         durable = SegmentHeader.FIRST_RECORD_AT + (long) firstRecords.remaining();
+        filledTo = next.sparse() ? Blocks.roundUp(durable) : header.capacity();
         if (firstRecords.hasRemaining()) {
             buffer.resume(next.file(), durable);
         } else {

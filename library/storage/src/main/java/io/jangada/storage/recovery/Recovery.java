@@ -231,7 +231,7 @@ public final class Recovery {
     }
 
     private OpenSegment continueInLastSegment(RecoveryScan<?> scan, @Nullable Mark mark) throws IOException {
-        return new OpenSegment(requireNonNull(lastOf(scan).header()), makeDurable(scan, mark));
+        return new OpenSegment(requireNonNull(lastOf(scan).header()), makeDurable(scan, mark), false);
     }
 
     private SegmentHeader nextHeader(

@@ -17,10 +17,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates segment files ahead of time, from spare segments or filled with zeros.
+ * Creates segment files ahead of time: from spare segments, filled with zeros, or sparse.
  *
- * <p>A file gets the name of a segment only when its size and header are durable. So writing records changes no file
- * metadata, and each segment has a complete header after a crash.
+ * <p>A file gets the name of a segment only when its size and header are durable, so each segment has a complete header
+ * after a crash. In a filled file, a sync changes no file metadata, which makes small writes faster. For large writes,
+ * the zeros cost more than they save: the disk would get each byte twice.
  *
  * <p>For the journal thread only. An executor can fill the files.
  */
@@ -30,12 +31,16 @@ public final class SegmentAllocator implements Closeable {
     /** The first segment is small, so that a new node starts quickly and a small group uses little disk space. */
     private static final int FIRST_SEGMENT_BYTES = 4 << 20;
 
+    /** A sparse file holds no disk space, so the disk must have room for this many segments above the reserve. */
+    private static final int SEGMENTS_FOR_SPARSE = 16;
+
     private final Disk disk;
     private final int segmentBytes;
     private final long reserveBytes;
     private final SpareSegments spares;
     private final Executor executor;
     private @Nullable CompletableFuture<DiskFile> prepared;
+    private boolean sparse;
 
     public SegmentAllocator(Disk disk, int segmentBytes, long reserveBytes, SpareSegments spares, Executor executor) {
         this.disk = disk;
@@ -62,31 +67,34 @@ public final class SegmentAllocator implements Closeable {
      * state machine and the snapshots: there can be more space when the file is needed. The file must not use the
      * reserve either: the node would reject commands, and no deletion could free that space.
      *
+     * @param largeWrites whether a sparse file is better for the current load
      * @throws IOException if the preparation has failed
      */
-    public void prepare() throws IOException {
+    public void prepare(boolean largeWrites) throws IOException {
         long needed = segmentBytes + Math.max(segmentBytes / 2L, reserveBytes);
-        if (prepared == null && spares.isEmpty() && disk.usableBytes() <= needed) {
-            return;
+        long surplus = prepared == null && spares.isEmpty() ? disk.usableBytes() - needed : 1;
+        if (surplus > 0) {
+            start(segmentBytes, largeWrites && surplus / segmentBytes >= SEGMENTS_FOR_SPARSE);
         }
-        start(segmentBytes);
     }
 
-    /** Returns whether a file or the disk space for the next segment exists. */
+    /** Returns whether a filled file or the disk space for the next segment exists. */
     public boolean canCreate() {
-        return prepared != null || !spares.isEmpty() || disk.usableBytes() > segmentBytes;
+        return (prepared == null ? !spares.isEmpty() : !sparse) || disk.usableBytes() > segmentBytes;
     }
 
-    private void start(int bytes) throws IOException {
+    private void start(int bytes, boolean withHoles) throws IOException {
         if (prepared == null) {
-            prepared = CompletableFuture.supplyAsync(() -> fill(bytes), executor);
+            sparse = withHoles;
+            long from = withHoles ? Blocks.startOf(bytes - 1L) : 0;
+            prepared = CompletableFuture.supplyAsync(() -> fill(from, bytes), executor);
         }
         if (prepared.isCompletedExceptionally()) {
             take();
         }
     }
 
-    private DiskFile fill(int bytes) {
+    private DiskFile fill(long from, int bytes) {
         try {
             String spare = bytes == segmentBytes ? spares.take() : null;
             if (spare != null) {
@@ -97,7 +105,7 @@ public final class SegmentAllocator implements Closeable {
             disk.create(FileNames.NEXT_SEGMENT).close();
             DiskFile file = disk.openForBlocks(FileNames.NEXT_SEGMENT);
             try {
-                zero(file, 0, bytes);
+                zero(file, from, bytes);
                 file.force(true);
                 return file;
             } catch (IOException | RuntimeException e) {
@@ -109,7 +117,8 @@ public final class SegmentAllocator implements Closeable {
         }
     }
 
-    private void zero(DiskFile file, long from, long to) throws IOException {
+    /** Writes zeros to a part of a file, which must not be empty. */
+    public void zero(DiskFile file, long from, long to) throws IOException {
         ByteBuffer zeros = disk.allocate((int) Math.min(CHUNK_BYTES, to - from));
         for (long at = from; at < to; at += zeros.capacity()) {
             file.write(zeros.clear().limit((int) Math.min(zeros.capacity(), to - at)), at);
@@ -142,7 +151,7 @@ public final class SegmentAllocator implements Closeable {
 
     /** Durably creates a segment that starts with these records. It never exists without them. */
     public OpenSegment create(SegmentHeader header, ByteBuffer records) throws IOException {
-        start((int) Math.min(segmentBytes, header.capacity()));
+        start((int) Math.min(segmentBytes, header.capacity()), false);
         DiskFile file = take();
         try {
             if (header.capacity() > segmentBytes) {
@@ -154,7 +163,7 @@ public final class SegmentAllocator implements Closeable {
                 file.write(blocks.put(records.duplicate()).clear(), SegmentHeader.FIRST_RECORD_AT);
             }
             file.force(true);
-            OpenSegment segment = new OpenSegment(header, file);
+            OpenSegment segment = new OpenSegment(header, file, sparse);
             disk.rename(FileNames.NEXT_SEGMENT, segment.name());
             disk.sync();
             return segment;

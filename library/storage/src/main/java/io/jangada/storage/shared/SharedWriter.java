@@ -312,8 +312,7 @@ public final class SharedWriter implements Closeable {
             return true;
         }
         int copyBytes = copies ? Math.min(STEP_COPY_BYTES, files.allocator().segmentBytes() / 4) : 0;
-        if (!segments.hasRoomFor(2L * copyBytes + Blocks.BYTES + tables.maxSize())
-                && !files.allocator().canCreate()) {
+        if (!segments.hasSpaceFor(2L * copyBytes + Blocks.BYTES + tables.maxSize())) {
             return false;
         }
         makeRoomFor(0);

@@ -1,0 +1,192 @@
+package io.jangada.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.Storage;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.HardState;
+import io.jangada.core.model.LogBase;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.step.WriteBatch;
+import io.jangada.storage.disk.DiskFile;
+import io.jangada.storage.disk.ForwardingDisk;
+import io.jangada.storage.disk.ForwardingFile;
+import io.jangada.storage.disk.MemoryDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A growing log fills its segments with zeros only where that pays, and stays writable on a full disk. */
+class SparseSegmentsTest {
+    private static final LogIdentity OWNER = new LogIdentity(new ClusterId(1), NodeId.of(1));
+    private static final int SEGMENT_BYTES = 8 << 20;
+    private static final LogOptions OPTIONS =
+            LogOptions.DEFAULT.withSegmentBytes(SEGMENT_BYTES).deterministic(1);
+    private static final int LARGE = 256 << 10;
+
+    private final BlockDisk disk = new BlockDisk();
+    private long sequence;
+
+    @Test
+    void largeWritesReachTheDiskOnce() throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            disk.writtenBytes = 0;
+            append(log, 1, 200, LARGE);
+            assertThat(disk.writtenBytes).isLessThan(200L * LARGE * 11 / 10);
+        }
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            assertThat(log.recovered().lastIndex()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aSmallDiskGetsFilledSegments() throws IOException {
+        disk.usableBytes = OPTIONS.reserveBytes() + 15L * SEGMENT_BYTES;
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            append(log, 1, 20, LARGE);
+            disk.usableBytes = 0;
+            append(log, 21, 40, LARGE);
+        }
+    }
+
+    @Test
+    void smallWritesGetFilledSegments() throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            append(log, 1, 200, 16 << 10);
+            disk.usableBytes = 0;
+            append(log, 201, 600, 16 << 10);
+        }
+    }
+
+    @Test
+    void anIdleLogStoresVotesAfterAnotherProgramHasFilledTheDisk() throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            append(log, 1, 20, LARGE);
+            log.writeCheckpoint(20);
+            log.sync();
+            disk.usableBytes = 0;
+            for (int term = 2; term < 1_000; term++) {
+                write(
+                        log,
+                        new WriteBatch(
+                                ++sequence, new HardState(term, NodeId.of(1)), null, WriteBatch.KEEP_ALL, List.of()));
+            }
+        }
+    }
+
+    @Test
+    void aSpareSegmentHasAllItsBlocks() throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            append(log, 1, 6, 3 << 20);
+            write(log, new WriteBatch(++sequence, null, new LogBase(6, 1, false), WriteBatch.KEEP_ALL, List.of()));
+            List<String> spares =
+                    disk.list().stream().filter(name -> name.endsWith(".spare")).toList();
+            assertThat(spares).isNotEmpty().allSatisfy(name -> assertThat(
+                            disk.blocksOf(name).cardinality())
+                    .isEqualTo(SEGMENT_BYTES / 4096));
+        }
+    }
+
+    @Test
+    void aSharedLogCopiesNothingIntoHolesOfAFullDisk() throws IOException {
+        try (SharedLog shared = SharedLog.open(disk, OWNER, OPTIONS)) {
+            Storage quiet = shared.open(new GroupId(1), new MemoryDisk());
+            Storage busy = shared.open(new GroupId(2), new MemoryDisk());
+            for (int round = 0; round < 10; round++) {
+                append(busy, 10 * round + 1, 10 * round + 10, LARGE);
+                append(quiet, round + 1, round + 1, 2 * LARGE);
+            }
+            write(busy, new WriteBatch(++sequence, null, new LogBase(100, 1, false), WriteBatch.KEEP_ALL, List.of()));
+            disk.usableBytes = 0;
+            for (int second = 0; second < 50; second++) {
+                shared.reclaim(second * 1_000_000_000L);
+            }
+            disk.usableBytes = 1L << 40;
+            append(quiet, 11, 11, 1);
+        }
+    }
+
+    private void append(Storage log, long from, long to, int bytes) throws IOException {
+        for (long index = from; index <= to; index++) {
+            HardState term = index == 1 ? new HardState(1, NodeId.NONE) : null;
+            write(
+                    log,
+                    new WriteBatch(
+                            ++sequence,
+                            term,
+                            null,
+                            WriteBatch.KEEP_ALL,
+                            List.of(Entry.command(index, 1, new byte[bytes]))));
+        }
+    }
+
+    private static void write(Storage log, WriteBatch batch) throws IOException {
+        log.write(batch);
+        log.sync();
+    }
+
+    /** A disk on which a block takes space from its first write. Without usable bytes, that write fails. */
+    private static final class BlockDisk extends ForwardingDisk {
+        private final Map<String, BitSet> blocks = new HashMap<>();
+        long usableBytes = 1L << 40;
+        long writtenBytes;
+
+        BlockDisk() {
+            super(new MemoryDisk());
+        }
+
+        BitSet blocksOf(String name) {
+            return blocks.computeIfAbsent(name, key -> new BitSet());
+        }
+
+        @Override
+        public long usableBytes() {
+            return usableBytes;
+        }
+
+        @Override
+        public DiskFile create(String name) throws IOException {
+            blocks.remove(name);
+            return counted(super.create(name), blocksOf(name));
+        }
+
+        @Override
+        public DiskFile open(String name) throws IOException {
+            return counted(super.open(name), blocksOf(name));
+        }
+
+        @Override
+        public DiskFile openForBlocks(String name) throws IOException {
+            return open(name);
+        }
+
+        @Override
+        public void rename(String from, String to) throws IOException {
+            super.rename(from, to);
+            blocks.put(to, blocksOf(from));
+            blocks.remove(from);
+        }
+
+        private DiskFile counted(DiskFile file, BitSet allocated) {
+            return new ForwardingFile(file) {
+                @Override
+                public void write(ByteBuffer source, long position) throws IOException {
+                    int first = (int) (position / 4096);
+                    int end = (int) ((position + source.remaining() + 4095) / 4096);
+                    if (usableBytes == 0 && allocated.nextClearBit(first) < end) {
+                        throw new IOException("No space left on device");
+                    }
+                    allocated.set(first, end);
+                    writtenBytes += source.remaining();
+                    super.write(source, position);
+                }
+            };
+        }
+    }
+}
