@@ -299,6 +299,9 @@ final class MembershipChanges {
     }
 
     private Membership withIncarnations(Membership current) {
+        if (current.identity() != 0 && current.learners().isEmpty() && hasAllIncarnations(current)) {
+            return current;
+        }
         long own = context.config.options().incarnation();
         return context.replicas.addTo(context.incarnations.addTo(current, context.self(), own));
     }
