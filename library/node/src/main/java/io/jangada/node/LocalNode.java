@@ -47,6 +47,7 @@ import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.loop.NodeLifecycle;
 import io.jangada.node.loop.NodeLoop;
+import io.jangada.node.loop.NodeParts;
 import io.jangada.node.loop.StateReplacement;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
@@ -109,7 +110,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         this.clock = ports.clock();
         this.callbacks = new CallbackExecutor(host == null ? null : initial.group());
         this.inbox = new Inbox<>(initial.inboxCapacity(), host == null ? null : host.memory());
-        this.config = new CurrentConfig(initial, host != null, inbox::reconfigured);
+        this.config = new CurrentConfig(initial, host != null, next -> inbox.report(new Inbox.Reconfigured(next)));
         this.observers = new Observers(callbacks);
         this.meters = new Meters(clock, callbacks.group());
 
@@ -151,10 +152,11 @@ public final class LocalNode<R> implements CommandIntake<R> {
         this.loop = new NodeLoop<>(
                 initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock);
 
-        AppendListeners listeners = new AppendListeners(callbacks.inOrder());
-        this.lifecycle = new NodeLifecycle<>(
+        AppendListeners listeners = new AppendListeners(callbacks);
+        NodeParts<R> parts = new NodeParts<>(
                 initial.raft().self(), loop, journal, applier, background, snapshots, callbacks, listeners, clock);
-        this.writer = new InboxWriter<>(config, inbox, loop, applier, lifecycle, callbacks, listeners, clock);
+        this.lifecycle = new NodeLifecycle<>(parts);
+        this.writer = new InboxWriter<>(config, inbox, parts, lifecycle);
         this.exit = new LeaderExit(this, clock);
         executor.connectToMembers();
     }
@@ -361,7 +363,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     @Deprecated
     public void replaceBy(SnapshotMeta stored) {
-        inbox.replaceBy(StateReplacement.requireNewest(stored, applier));
+        inbox.report(new Inbox.ReplaceBy(StateReplacement.requireNewest(stored, applier)));
     }
 
     /** Takes a new snapshot at once, because a follower waits for one and the newest is unreadable. */

@@ -113,7 +113,7 @@ public final class SharedTransport implements AutoCloseable {
      */
     public Runnable reclaimWith(LongUnaryOperator work) {
         groups.journal().reclaimWith(work);
-        return groups.journal()::requestRound;
+        return groups.journal()::wake;
     }
 
     /**

@@ -9,7 +9,7 @@ import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Invariants;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.Worker;
+import io.jangada.node.memory.GroupMemory;
 import io.jangada.node.observe.ApplyTimer;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.request.Failure;
@@ -18,6 +18,7 @@ import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.Outbox;
+import io.jangada.node.thread.SignalledWorker;
 import io.jangada.node.thread.UserCalls;
 import java.io.IOException;
 import java.util.List;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the result of a command
  */
-public final class Applier<R> implements Worker {
+public final class Applier<R> extends SignalledWorker {
     private static final int BATCH_ENTRIES = 1024;
     /** A state machine can keep all commands of a batch in memory. */
     private static final int BATCH_BYTES = 1 << 20;
@@ -53,7 +54,6 @@ public final class Applier<R> implements Worker {
     private final WaitingRequests<R> requests;
     private final ApplyTimer timer;
     private final AtomicLong entryBytes = new AtomicLong();
-    private volatile Runnable signal = () -> {};
 
     /** The last entry that was passed to the state machine. */
     private long lastIndex;
@@ -73,6 +73,7 @@ public final class Applier<R> implements Worker {
             SnapshotTrigger trigger,
             StartState start,
             Meters meters) {
+        super("apply");
         this.ports = ports;
         this.inbox = inbox;
         this.trigger = trigger;
@@ -173,17 +174,9 @@ public final class Applier<R> implements Worker {
         return calls;
     }
 
-    private static long weightOf(List<Entry> entries) {
-        long weight = 0;
-        for (Entry entry : entries) {
-            weight += entry.weight();
-        }
-        return weight;
-    }
-
     /** Queues committed entries. See {@link ApplyQueue.Commit}. */
     public void commit(long toIndex, List<Entry> entries, List<Request.Propose<R>> proposals, Outbox outbox) {
-        entryBytes.addAndGet(weightOf(entries));
+        entryBytes.addAndGet(GroupMemory.weightOf(entries));
         submit(new ApplyQueue.Commit<>(toIndex, entries, proposals), outbox);
     }
 
@@ -195,7 +188,7 @@ public final class Applier<R> implements Worker {
     /** Requests the trial of a backup whose pieces have been queued. */
     public void tryBackup(StateRestorer.Trial trial) {
         restorer.request(trial);
-        signal.run();
+        wake();
     }
 
     /** Queues a read, which runs when its index is applied. The outbox is null outside a round. Thread-safe. */
@@ -217,10 +210,6 @@ public final class Applier<R> implements Worker {
         requests.deliverSoon();
     }
 
-    private void wake() {
-        signal.run();
-    }
-
     @Override
     public long runOnce(long nowNanos) {
         Failure earlier = failure;
@@ -233,7 +222,7 @@ public final class Applier<R> implements Worker {
                 if (work instanceof ApplyQueue.Commit<R> commit) {
                     requests.add(commit.proposals());
                     apply(commit);
-                    entryBytes.addAndGet(-weightOf(commit.entries()));
+                    entryBytes.addAndGet(-GroupMemory.weightOf(commit.entries()));
                 } else if (work instanceof ApplyQueue.Read<R> read) {
                     requests.add(read.read());
                 } else if (work instanceof ApplyQueue.Install<R> install) {
@@ -447,15 +436,5 @@ public final class Applier<R> implements Worker {
         }
         requests.failAll(forReads);
         trigger.failAll(forReads);
-    }
-
-    @Override
-    public String roleName() {
-        return "apply";
-    }
-
-    @Override
-    public void onWork(Runnable callback) {
-        signal = callback;
     }
 }

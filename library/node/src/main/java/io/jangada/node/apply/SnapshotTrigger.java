@@ -22,6 +22,8 @@ import io.jangada.node.thread.CallbackExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +42,7 @@ public final class SnapshotTrigger {
     private final SnapshotSchedule schedule = new SnapshotSchedule();
     private final SnapshotWorker writer;
     private final LogTail tail = new LogTail();
-    private final Object lock = new Object();
-    private final List<RequestFuture<SnapshotMeta>> requests = new ArrayList<>();
+    private final BlockingQueue<RequestFuture<SnapshotMeta>> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
 
     private long index;
     private long term;
@@ -82,28 +83,16 @@ public final class SnapshotTrigger {
     RequestFuture<SnapshotMeta> request(CallbackExecutor callbacks) {
         RequestFuture<SnapshotMeta> future = new RequestFuture<>();
         future.attach(callbacks, null);
-        synchronized (lock) {
-            if (requests.size() < MAX_REQUESTS) {
-                requests.add(future);
-                return future;
-            }
+        if (!requests.offer(future)) {
+            future.fail(RequestErrors.overloaded());
         }
-        future.fail(RequestErrors.overloaded());
         return future;
     }
 
     private List<RequestFuture<SnapshotMeta>> takeRequests() {
-        synchronized (lock) {
-            List<RequestFuture<SnapshotMeta>> all = List.copyOf(requests);
-            requests.clear();
-            return all;
-        }
-    }
-
-    private boolean isRequested() {
-        synchronized (lock) {
-            return !requests.isEmpty();
-        }
+        List<RequestFuture<SnapshotMeta>> all = new ArrayList<>();
+        requests.drainTo(all);
+        return all;
     }
 
     void applied(Entry entry) {
@@ -189,7 +178,7 @@ public final class SnapshotTrigger {
             compactTo = schedule.isWorthwhile(store) ? index : compactTo;
         }
         boolean due = (schedule.check(index, clock, store) || compactTo > 0) && term > 0;
-        if (appliedIndex < index || writer.isBusy() || !(due || isRequested())) {
+        if (appliedIndex < index || writer.isBusy() || (!due && requests.isEmpty())) {
             return;
         }
         List<RequestFuture<SnapshotMeta>> waiting = takeRequests();

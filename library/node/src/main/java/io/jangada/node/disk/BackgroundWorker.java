@@ -11,10 +11,10 @@ import io.jangada.core.model.Entry;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Event;
-import io.jangada.node.Worker;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
+import io.jangada.node.thread.SignalledWorker;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The protocol has at most one read for each follower in progress, so the queue stays short.
  */
-public final class BackgroundWorker implements Worker {
+public final class BackgroundWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundWorker.class);
     private static final byte[] EMPTY = new byte[0];
 
@@ -38,11 +38,11 @@ public final class BackgroundWorker implements Worker {
     private final Observers observers;
     private final Meters meters;
     private final Queue<Runnable> queue = new MpscUnboundedAtomicArrayQueue<>(64);
-    private volatile Runnable signal = () -> {};
     private volatile Runnable snapshotUnreadable = () -> {};
 
     public BackgroundWorker(
             Storage storage, SnapshotStore snapshots, Inbox<?> inbox, Observers observers, Meters meters) {
+        super("background");
         this.storage = storage;
         this.snapshots = snapshots;
         this.inbox = inbox;
@@ -146,7 +146,7 @@ public final class BackgroundWorker implements Worker {
 
     private void submit(Runnable task) {
         queue.add(task);
-        signal.run();
+        wake();
     }
 
     @Override
@@ -155,15 +155,5 @@ public final class BackgroundWorker implements Worker {
             task.run();
         }
         return Long.MAX_VALUE;
-    }
-
-    @Override
-    public String roleName() {
-        return "background";
-    }
-
-    @Override
-    public void onWork(Runnable callback) {
-        signal = callback;
     }
 }

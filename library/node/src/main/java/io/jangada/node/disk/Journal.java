@@ -7,12 +7,12 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
-import io.jangada.node.Worker;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.WriteTimer;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.thread.Outbox;
 import io.jangada.node.thread.Rounds;
+import io.jangada.node.thread.SignalledWorker;
 import io.jangada.node.thread.WorkerRunner;
 import java.io.IOException;
 import java.util.Queue;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>A failed write or sync is final. The journal reports it and writes nothing more, because after a failed fsync the
  * kernel may have discarded the data, and a second fsync could succeed without it.
  */
-public final class Journal implements Worker {
+public final class Journal extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
     private static final long SPACE_INTERVAL_BUSY_NANOS = 100_000_000;
     private static final long SPACE_INTERVAL_IDLE_NANOS = 1_000_000_000;
@@ -42,7 +42,6 @@ public final class Journal implements Worker {
     private final WriteTimer timer;
     private final Checkpoints checkpoints;
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(64);
-    private volatile Runnable signal = () -> {};
     private volatile @Nullable Runnable whenSpaceIsLow;
     private volatile @Nullable WorkerRunner sharedRunner;
     private boolean failed;
@@ -55,6 +54,7 @@ public final class Journal implements Worker {
     private long measuredAtNanos;
 
     public Journal(Storage storage, Inbox<?> inbox, Meters meters, Clock clock) {
+        super("journal");
         this.storage = storage;
         this.inbox = inbox;
         this.clock = clock;
@@ -81,11 +81,6 @@ public final class Journal implements Worker {
     /** Returns the runner of the host's journal, or null if this journal needs its own. */
     public @Nullable WorkerRunner sharedRunner() {
         return sharedRunner;
-    }
-
-    /** Makes the worker run a step. Thread-safe. */
-    public void wake() {
-        signal.run();
     }
 
     /** Queues a batch. Called by the loop. The core's limit for uncommitted bytes bounds the queue. */
@@ -198,7 +193,7 @@ public final class Journal implements Worker {
             measured = true;
             measuredAtNanos = nowNanos;
             if (!space.equals(previous)) {
-                inbox.space(space);
+                inbox.report(new Inbox.Space(space));
             }
             if (whenLow != null && previous.level() == SpaceLevel.AMPLE && space.level() != SpaceLevel.AMPLE) {
                 whenLow.run();
@@ -206,15 +201,5 @@ public final class Journal implements Worker {
         }
         boolean onRequest = whenLow != null && space.level() == SpaceLevel.AMPLE;
         return space.isUnlimited() || onRequest ? Long.MAX_VALUE : measuredAtNanos + SPACE_INTERVAL_IDLE_NANOS;
-    }
-
-    @Override
-    public String roleName() {
-        return "journal";
-    }
-
-    @Override
-    public void onWork(Runnable callback) {
-        signal = callback;
     }
 }

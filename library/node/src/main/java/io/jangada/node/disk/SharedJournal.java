@@ -35,7 +35,7 @@ public final class SharedJournal extends Rounds {
     /** Sets the work that ends each round. It gets the time, and returns a deadline as {@link #runOnce} does. */
     public void reclaimWith(LongUnaryOperator work) {
         reclaim = work;
-        requestRound();
+        wake();
     }
 
     /** Sets the executor for the writes and syncs of each round. It must run them on the calling thread. */

@@ -12,11 +12,11 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
-import io.jangada.node.Worker;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.Inbox;
 import io.jangada.node.request.RequestFuture;
+import io.jangada.node.thread.SignalledWorker;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Writes snapshots to the store, one at a time, while the node keeps working. If a snapshot fails, the node continues:
  * the log still has all entries.
  */
-public final class SnapshotWorker implements Worker {
+public final class SnapshotWorker extends SignalledWorker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
 
     /** A state to write, and the requests that wait for the snapshot. */
@@ -56,10 +56,10 @@ public final class SnapshotWorker implements Worker {
     private volatile @Nullable SnapshotMeta reported;
 
     private volatile boolean abandoned;
-    private volatile Runnable signal = () -> {};
     private volatile Runnable finished = () -> {};
 
     public SnapshotWorker(SnapshotStore store, Inbox<?> inbox, Observers observers, Meters meters) {
+        super("snapshot");
         this.store = store;
         this.inbox = inbox;
         this.observers = observers;
@@ -90,7 +90,7 @@ public final class SnapshotWorker implements Worker {
     /** Begins a job. Called by the thread that applies commands, while this worker is not busy. */
     public void write(Job next) {
         job.set(next);
-        signal.run();
+        wake();
     }
 
     /** Makes the current job fail at the next byte, because the node is being closed. Thread-safe. */
@@ -157,16 +157,6 @@ public final class SnapshotWorker implements Worker {
                 LOG.warn(inGroup("closing the state of a snapshot that was not written failed"), e);
             }
         }
-    }
-
-    @Override
-    public String roleName() {
-        return "snapshot";
-    }
-
-    @Override
-    public void onWork(Runnable callback) {
-        signal = callback;
     }
 
     /** A state whose reading fails after {@link #abandon}: closing the node must not wait for a large state. */

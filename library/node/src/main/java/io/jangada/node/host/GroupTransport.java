@@ -55,10 +55,10 @@ public final class GroupTransport implements Transport {
         journal.measureOnRequest(groups::spaceIsLow);
         journal.joinIfShared(groups.journal());
         leadership.attach(inbox);
-        ApplyLag lag = new ApplyLag(applier::appliedIndex, raft.status().lastIndex());
+
         HostedLoop hosted =
-                new HostedLoop(raft, contacts, leadership, lag, groups.loopLag(), inbox, journal, reports, meter);
-        groups.add(id, hosted, applier::shrinkLog);
+                new HostedLoop(raft, contacts, leadership, applier, groups.loopLag(), inbox, journal, reports, meter);
+        groups.add(id, hosted);
         contacts.publish(raft.status());
         return hosted;
     }

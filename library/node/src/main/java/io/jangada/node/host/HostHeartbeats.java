@@ -14,7 +14,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.message.MovedNotice;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.node.Worker;
+import io.jangada.node.thread.SignalledWorker;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * groups, and replaces the heartbeats of the idle ones.
  */
 @ReadsExtensions
-public final class HostHeartbeats implements Worker, MessageReceiver {
+public final class HostHeartbeats extends SignalledWorker implements MessageReceiver {
     /** The group id of the heartbeats. No node can use it. */
     public static final GroupId GROUP = new GroupId(0);
 
@@ -68,6 +68,7 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
     /** @param seed must differ between runs, so that no peer keeps the table of the previous run */
     public HostHeartbeats(
             NodeId self, Transport transport, Timing timing, Clock clock, HostedGroups groups, long seed) {
+        super("heartbeats");
         this.self = self;
         this.transport = transport;
         this.timing = timing;
@@ -284,12 +285,4 @@ public final class HostHeartbeats implements Worker, MessageReceiver {
 
     @Override
     public void peerConnected(NodeId peer, long incarnation) {}
-
-    @Override
-    public String roleName() {
-        return "heartbeats";
-    }
-
-    @Override
-    public void onWork(Runnable signal) {}
 }

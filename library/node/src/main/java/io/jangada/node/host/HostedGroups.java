@@ -4,12 +4,13 @@ import io.jangada.api.GroupId;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
-import io.jangada.node.Worker;
 import io.jangada.node.disk.SharedJournal;
 import io.jangada.node.memory.HostMemory;
+import io.jangada.node.thread.SignalledWorker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,11 +19,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The running groups of a host. As a worker, it does their periodic checks in one pass each second, so that an idle
  * group needs no timer. Thread-safe.
  */
-public final class HostedGroups implements Worker {
+public final class HostedGroups extends SignalledWorker {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<GroupId, HostedLoop> loops = new ConcurrentHashMap<>();
-    private final Map<GroupId, Runnable> shrinkers = new ConcurrentHashMap<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final AtomicBoolean spaceLow = new AtomicBoolean();
     private final HostMemory memory = new HostMemory();
@@ -33,6 +33,7 @@ public final class HostedGroups implements Worker {
     private long passes;
 
     public HostedGroups(Clock clock) {
+        super("groups");
         journal = new SharedJournal(clock);
         nextNanos = clock.nanoTime();
         loopLag = new LoopLag(nextNanos);
@@ -52,19 +53,17 @@ public final class HostedGroups implements Worker {
         return journal;
     }
 
-    void add(GroupId group, HostedLoop loop, Runnable shrinksLog) {
+    void add(GroupId group, HostedLoop loop) {
         loops.put(group, loop);
-        shrinkers.put(group, shrinksLog);
     }
 
     /** See {@link io.jangada.node.SharedTransport#shrinkLog}. */
     public void shrinkLog(GroupId group) {
-        shrinkers.getOrDefault(group, () -> {}).run();
+        Optional.ofNullable(loops.get(group)).ifPresent(loop -> loop.applier.shrinkLog());
     }
 
     void remove(GroupId group) {
         loops.remove(group);
-        shrinkers.remove(group);
         rowChanged();
     }
 
@@ -152,12 +151,4 @@ public final class HostedGroups implements Worker {
         }
         return Math.min(nextNanos, probeNanos);
     }
-
-    @Override
-    public String roleName() {
-        return "groups";
-    }
-
-    @Override
-    public void onWork(Runnable signal) {}
 }

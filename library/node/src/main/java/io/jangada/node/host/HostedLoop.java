@@ -6,6 +6,7 @@ import io.jangada.core.config.Timing;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
+import io.jangada.node.apply.Applier;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.loop.LoopMeter;
 import io.jangada.node.loop.LoopReports;
@@ -27,6 +28,7 @@ final class HostedLoop extends LoopTimers {
     /** An idle leader still sends a round at this interval, for changes that no row shows. */
     private static final long ROUND_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    final Applier<?> applier;
     private final GroupContacts contacts;
     private final GroupLeadership leadership;
     private final ApplyLag lag;
@@ -62,7 +64,7 @@ final class HostedLoop extends LoopTimers {
             Raft raft,
             GroupContacts contacts,
             GroupLeadership leadership,
-            ApplyLag lag,
+            Applier<?> applier,
             LoopLag loopLag,
             Inbox<?> inbox,
             Journal journal,
@@ -71,7 +73,8 @@ final class HostedLoop extends LoopTimers {
         super(raft);
         this.contacts = contacts;
         this.leadership = leadership;
-        this.lag = lag;
+        this.applier = applier;
+        this.lag = new ApplyLag(applier::appliedIndex, raft.status().lastIndex());
         this.loopLag = loopLag;
         this.inbox = inbox;
         this.journal = journal;

@@ -4,7 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
-import io.jangada.node.Worker;
+import io.jangada.node.thread.SignalledWorker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * only the heartbeats of hosts and ordinary leadership transfers, so it wakes no group that it does not move, and
  * safety does not depend on it. Thread-safe.
  */
-public final class LeaderPlacement implements Worker {
+public final class LeaderPlacement extends SignalledWorker {
     /** A drain ends after three election timeouts without a successful transfer, but at the latest after this time. */
     private static final long MAX_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -29,7 +29,6 @@ public final class LeaderPlacement implements Worker {
     private final SplittableRandom random;
     private final List<CompletableFuture<List<GroupId>>> drains = new ArrayList<>();
 
-    private volatile Runnable signal = () -> {};
     private boolean spreads;
     private boolean draining;
     private boolean closed;
@@ -40,6 +39,7 @@ public final class LeaderPlacement implements Worker {
     private long progressNanos;
 
     public LeaderPlacement(HostHeartbeats heartbeats, HostedGroups groups, long seed) {
+        super("leaders");
         this.heartbeats = heartbeats;
         this.groups = groups;
         this.timing = heartbeats.timing();
@@ -67,7 +67,7 @@ public final class LeaderPlacement implements Worker {
             drains.add(done);
             announce();
         }
-        signal.run();
+        wake();
         return done;
     }
 
@@ -173,15 +173,5 @@ public final class LeaderPlacement implements Worker {
     private boolean asksForLeaders(NodeId host) {
         PeerHost peer = heartbeats.peer(host);
         return peer != null && peer.policy() == LeaderPolicy.SPREADS;
-    }
-
-    @Override
-    public String roleName() {
-        return "leaders";
-    }
-
-    @Override
-    public void onWork(Runnable callback) {
-        signal = callback;
     }
 }

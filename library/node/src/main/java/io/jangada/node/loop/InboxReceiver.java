@@ -28,7 +28,8 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageR
     @Override
     public void peerConnected(NodeId peer, long incarnation, boolean readsIdentity) {
         exit.heard(peer);
-        inbox.connected(peer, incarnation, readsIdentity);
+        inbox.event(new Event.PeerConnected(peer, incarnation, readsIdentity));
+        inbox.report(new Inbox.Connected(peer));
     }
 
     @Override
@@ -62,7 +63,7 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageR
         Message message = ReplicaMessage.unwrap(dropped);
         exit.notSent(message);
         if (RequestSubmitter.isRequestOrAnswer(ExtensionCodec.decode(message))) {
-            inbox.notSent(message);
+            inbox.report(new Inbox.NotSent(message));
         }
     }
 }

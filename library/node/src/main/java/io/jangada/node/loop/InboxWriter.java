@@ -6,11 +6,8 @@ import io.jangada.api.ResultAt;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.api.error.RaftException;
 import io.jangada.api.internal.GroupScope;
-import io.jangada.api.spi.Clock;
 import io.jangada.core.model.LogPosition;
-import io.jangada.node.apply.Applier;
 import io.jangada.node.memory.GroupMemory;
-import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.Failure;
 import io.jangada.node.request.GroupOperation;
 import io.jangada.node.request.Inbox;
@@ -18,7 +15,6 @@ import io.jangada.node.request.Request;
 import io.jangada.node.request.RequestArguments;
 import io.jangada.node.request.RequestErrors;
 import io.jangada.node.request.RestoreRequest;
-import io.jangada.node.thread.CallbackExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,34 +30,18 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class InboxWriter<R> {
+    private final NodeParts<R> parts;
     private final CurrentConfig config;
     private final Inbox<R> inbox;
     private final CommandAdmission admission;
-    private final NodeLoop<R> loop;
-    private final Applier<R> applier;
     private final NodeLifecycle<R> lifecycle;
-    private final CallbackExecutor callbacks;
-    private final AppendListeners appendListeners;
-    private final Clock clock;
 
-    public InboxWriter(
-            CurrentConfig config,
-            Inbox<R> inbox,
-            NodeLoop<R> loop,
-            Applier<R> applier,
-            NodeLifecycle<R> lifecycle,
-            CallbackExecutor callbacks,
-            AppendListeners appendListeners,
-            Clock clock) {
+    public InboxWriter(CurrentConfig config, Inbox<R> inbox, NodeParts<R> parts, NodeLifecycle<R> lifecycle) {
+        this.parts = parts;
         this.config = config;
         this.inbox = inbox;
-        this.admission = loop.admission();
-        this.loop = loop;
-        this.applier = applier;
+        this.admission = parts.loop().admission();
         this.lifecycle = lifecycle;
-        this.callbacks = callbacks;
-        this.appendListeners = appendListeners;
-        this.clock = clock;
     }
 
     /** Queues a copy of a command. */
@@ -90,17 +70,17 @@ public final class InboxWriter<R> {
         if (!(why instanceof OverloadedException)) {
             return why;
         }
-        Failure failure = loop.failure();
+        Failure failure = parts.loop().failure();
         return lifecycle.isClosed() ? RequestErrors.closed() : failure != null ? failure.toException() : why;
     }
 
     private boolean lacksMemoryForRead() {
-        return loop.failure() == null && !inbox.memory().admitsRequest(0, GroupMemory.REQUEST_BYTES);
+        return parts.loop().failure() == null && !inbox.memory().admitsRequest(0, GroupMemory.REQUEST_BYTES);
     }
 
     /** Returns a future that has failed with this exception, which then names the group. */
     public <T> CompletableFuture<T> failed(RaftException why) {
-        GroupId group = callbacks.group();
+        GroupId group = parts.callbacks().group();
         if (group != null) {
             why.initGroup(group);
         }
@@ -109,15 +89,16 @@ public final class InboxWriter<R> {
 
     private Request.Propose<R> submit(
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout) {
-        Request.Propose<R> proposal = proposal(owned, appended, timeout, clock.nanoTime());
+        Request.Propose<R> proposal =
+                proposal(owned, appended, timeout, parts.clock().nanoTime());
         submit(List.of(proposal));
         return proposal;
     }
 
     private Request.Propose<R> proposal(
             byte[] owned, @Nullable Consumer<? super LogPosition> appended, Duration timeout, long nowNanos) {
-        Request.Propose<R> proposal =
-                new Request.Propose<>(owned, appended, nowNanos + RequestArguments.nanos(timeout), appendListeners);
+        Request.Propose<R> proposal = new Request.Propose<>(
+                owned, appended, nowNanos + RequestArguments.nanos(timeout), parts.appendListeners());
         proposal.createdAtNanos = nowNanos;
         return proposal;
     }
@@ -125,11 +106,11 @@ public final class InboxWriter<R> {
     public List<CompletableFuture<R>> proposeAll(List<byte[]> all) {
         if (all.size() > config.inboxCapacity()) {
             throw new IllegalArgumentException(GroupScope.inGroup(
-                    callbacks.group(),
+                    parts.callbacks().group(),
                     "commands has " + all.size() + " elements; a batch can have at most " + config.inboxCapacity()
                             + ". Split it"));
         }
-        long nowNanos = clock.nanoTime();
+        long nowNanos = parts.clock().nanoTime();
         List<CompletableFuture<R>> futures = new ArrayList<>(all.size());
         List<Request.Propose<R>> batch = new ArrayList<>(all.size());
         RaftException overload = null;
@@ -170,7 +151,8 @@ public final class InboxWriter<R> {
     }
 
     public void read(Request.Read<?> read) {
-        boolean local = read.level() instanceof ReadLevel.Local && !applier.isWitness();
+        boolean local =
+                read.level() instanceof ReadLevel.Local && !parts.applier().isWitness();
         submit(read, () -> local ? readLocally(read) : inbox.offer(read));
     }
 
@@ -189,7 +171,7 @@ public final class InboxWriter<R> {
     }
 
     public void restore(RestoreRequest restore) {
-        restore.future.attach(callbacks, applier.calls());
+        restore.future.attach(parts.callbacks(), parts.applier().calls());
         if (!inbox.offer(restore)) {
             restore.future.completeExceptionally(
                     new OverloadedException("Cannot restore the backup: another restore is running. Wait for its end"));
@@ -199,14 +181,14 @@ public final class InboxWriter<R> {
 
     /** Passes a read directly to the applier, because a local read does not need the protocol. */
     private boolean readLocally(Request.Read<?> read) {
-        if (applier.waitingReads() >= config.raft().limits().maxPendingReads()) {
+        if (parts.applier().waitingReads() >= config.raft().limits().maxPendingReads()) {
             return false;
         }
-        Failure failure = loop.failure();
+        Failure failure = parts.loop().failure();
         if (failure != null) {
             read.fail(failure.toException());
         } else {
-            applier.read(read, null);
+            parts.applier().read(read, null);
         }
         return true;
     }
@@ -228,6 +210,7 @@ public final class InboxWriter<R> {
     private void attach(Request request) {
         // The applier does not complete operations, so user code on its thread may wait for them.
         boolean completedByApplier = !(request instanceof GroupOperation);
-        request.future().attach(callbacks, completedByApplier ? applier.calls() : null);
+        request.future()
+                .attach(parts.callbacks(), completedByApplier ? parts.applier().calls() : null);
     }
 }

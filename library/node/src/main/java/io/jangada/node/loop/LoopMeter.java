@@ -24,8 +24,6 @@ public final class LoopMeter {
     private final Transport transport;
     private final Meters meters;
     private final CommandStages stages;
-    private Class<?> lastType = Message.class;
-    private String lastTypeName = "";
     private long nextNanos;
     /** True if a turn has ended since the last measurement. */
     private boolean outdated;
@@ -51,12 +49,8 @@ public final class LoopMeter {
 
     void messageHandled(Message message, long startNanos) {
         if (meters.isOn()) {
-            // Most messages have the type of the previous one.
-            if (message.getClass() != lastType) {
-                lastType = message.getClass();
-                lastTypeName = lastType.getSimpleName();
-            }
-            meters.messageHandled(lastTypeName, meters.nanoTime() - startNanos);
+            long nanos = meters.nanoTime() - startNanos;
+            meters.each(listener -> listener.messageHandled(message.getClass().getSimpleName(), nanos));
         }
     }
 
@@ -67,7 +61,8 @@ public final class LoopMeter {
 
     void turnEnded(long startNanos) {
         if (startNanos != Long.MIN_VALUE) {
-            meters.loopWorked(meters.nanoTime() - startNanos);
+            long nanos = meters.nanoTime() - startNanos;
+            meters.each(listener -> listener.loopWorked(nanos));
         }
     }
 

@@ -16,7 +16,6 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.node.NodeConfig;
 import io.jangada.node.observe.DamageReporter;
-import io.jangada.node.observe.MemberContacts;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.observe.PublishedProgress;
@@ -40,7 +39,7 @@ public final class LoopReports {
     private final Meters meters;
     private final DamageReporter damage;
     private final PublishedProgress progress;
-    private final MemberContacts contacts;
+    private Timing timing;
     private boolean removed;
     private NodeId rejecting = NodeId.NONE;
     private Health health = Health.RUNNING;
@@ -53,13 +52,12 @@ public final class LoopReports {
         this.meters = meters;
         this.leaderHeardAtNanos = meters.nanoTime();
         this.damage = new DamageReporter(config.raft().self());
-        this.progress = new PublishedProgress(config.raft().timing().heartbeatIntervalNanos());
-        this.contacts = new MemberContacts(observers, config.raft().timing().electionTimeoutMinNanos());
+        this.progress = new PublishedProgress(observers);
+        this.timing = config.raft().timing();
     }
 
-    void setTiming(Timing timing) {
-        progress.setIntervalNanos(timing.heartbeatIntervalNanos());
-        contacts.setLimitNanos(timing.electionTimeoutMinNanos());
+    void setTiming(Timing value) {
+        timing = value;
     }
 
     /** Records a message after the step that has handled it. */
@@ -190,8 +188,6 @@ public final class LoopReports {
         if (status.leads()) {
             leaderHeard(nowNanos);
         }
-        if (progress.update(raft, status.leads(), nowNanos)) {
-            contacts.observe(progress.latest(), nowNanos);
-        }
+        progress.update(raft, status.leads(), timing, nowNanos);
     }
 }

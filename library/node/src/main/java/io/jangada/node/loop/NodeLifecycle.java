@@ -1,18 +1,10 @@
 package io.jangada.node.loop;
 
 import io.jangada.api.internal.GroupScope;
-import io.jangada.api.spi.Clock;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
-import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.CallWatchdog;
-import io.jangada.node.disk.BackgroundWorker;
-import io.jangada.node.disk.Journal;
-import io.jangada.node.disk.SnapshotWorker;
 import io.jangada.node.observe.LogProviderCheck;
-import io.jangada.node.request.AppendListeners;
 import io.jangada.node.request.RequestErrors;
-import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.ExecutorRunner;
 import io.jangada.node.thread.Rounds;
 import io.jangada.node.thread.SharedThreads;
@@ -29,19 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts and stops the threads of a node, and fails the requests that arrive too late. Thread-safe. */
 public final class NodeLifecycle<R> {
-    private final NodeId self;
-    private final NodeLoop<R> loop;
 
+    private final NodeParts<R> parts;
     /** Runs the loop, unless a pool does. */
     private final Rounds rounds;
-
-    private final Journal journal;
-    private final Applier<R> applier;
-    private final BackgroundWorker background;
-    private final SnapshotWorker snapshots;
-    private final CallbackExecutor callbacks;
-    private final AppendListeners appendListeners;
-    private final Clock clock;
 
     /** The runners in the order of {@link #workers}; empty until the node has threads. */
     private volatile Map<Worker, WorkerRunner> runners = Map.of();
@@ -50,31 +33,15 @@ public final class NodeLifecycle<R> {
     private volatile boolean stopped;
     private volatile List<BooleanSupplier> usersOfPorts = List.of();
 
-    public NodeLifecycle(
-            NodeId self,
-            NodeLoop<R> loop,
-            Journal journal,
-            Applier<R> applier,
-            BackgroundWorker background,
-            SnapshotWorker snapshots,
-            CallbackExecutor callbacks,
-            AppendListeners appendListeners,
-            Clock clock) {
-        this.self = self;
-        this.loop = loop;
-        this.journal = journal;
-        this.applier = applier;
-        this.background = background;
-        this.snapshots = snapshots;
-        this.callbacks = callbacks;
-        this.appendListeners = appendListeners;
-        this.clock = clock;
-        this.rounds = new Rounds(loop.roleName(), clock);
-        rounds.add(loop, callbacks.group(), clock, Rounds.Placement.IN_ROUNDS).start();
+    public NodeLifecycle(NodeParts<R> parts) {
+        this.parts = parts;
+        this.rounds = new Rounds(parts.loop().roleName(), parts.clock());
+        rounds.add(parts.loop(), parts.callbacks().group(), parts.clock(), Rounds.Placement.IN_ROUNDS)
+                .start();
     }
 
     public List<Worker> workers() {
-        return List.of(rounds, journal, applier, background, snapshots);
+        return List.of(rounds, parts.journal(), parts.applier(), parts.background(), parts.snapshots());
     }
 
     /**
@@ -83,47 +50,57 @@ public final class NodeLifecycle<R> {
      * @param loopExecutor runs the loop instead of a thread; may be null
      */
     public void startThreads(@Nullable ScheduledExecutorService loopExecutor) {
-        String name = "jangada-" + self + "-";
+        String name = "jangada-" + parts.self() + "-";
         start(
-                () -> callbacks.start(name + "callbacks"),
+                () -> parts.callbacks().start(name + "callbacks"),
                 worker -> worker == rounds && loopExecutor != null
-                        ? new ExecutorRunner(worker, clock, loopExecutor)
-                        : new WorkerThread(worker, clock, name + worker.roleName()));
+                        ? new ExecutorRunner(worker, parts.clock(), loopExecutor)
+                        : new WorkerThread(worker, parts.clock(), name + worker.roleName()));
     }
 
     public void startOn(SharedThreads pool) {
         int lane = pool.nextLane();
         start(
-                () -> callbacks.startOn(pool.callbacks()),
+                () -> parts.callbacks().startOn(pool.callbacks()),
                 worker -> pool.runnerFor(
-                        worker == rounds ? rounds.release() : worker, kindOf(worker), clock, callbacks.group(), lane));
+                        worker == rounds ? rounds.release() : worker,
+                        kindOf(worker),
+                        parts.clock(),
+                        parts.callbacks().group(),
+                        lane));
     }
 
     private SharedThreads.Kind kindOf(Worker worker) {
         if (worker == rounds) {
             return SharedThreads.Kind.LOOP;
         }
-        if (worker == applier) {
+        if (worker == parts.applier()) {
             return SharedThreads.Kind.USER;
         }
-        if (worker == journal) {
+        if (worker == parts.journal()) {
             return SharedThreads.Kind.DISK;
         }
-        return worker == background ? SharedThreads.Kind.CATCH_UP : SharedThreads.Kind.SNAPSHOT;
+        return worker == parts.background() ? SharedThreads.Kind.CATCH_UP : SharedThreads.Kind.SNAPSHOT;
     }
 
     private synchronized void start(Runnable startCallbacks, Function<Worker, WorkerRunner> runnerFor) {
         if (closed || !runners.isEmpty()) {
             throw new IllegalStateException(
-                    "node " + self + " has already been started or closed; assemble a new node to start again");
+                    "node " + parts.self() + " has already been started or closed; assemble a new node to start again");
         }
         LogProviderCheck.warnOnce();
         startCallbacks.run();
-        applier.calls().clearInterrupts();
-        loop.watchCalls(new CallWatchdog(self, applier, callbacks, appendListeners, clock.nanoTime()));
+        parts.applier().calls().clearInterrupts();
+        parts.loop()
+                .watchCalls(new CallWatchdog(
+                        parts.self(),
+                        parts.applier(),
+                        parts.callbacks(),
+                        parts.appendListeners(),
+                        parts.clock().nanoTime()));
         Map<Worker, WorkerRunner> created = new LinkedHashMap<>();
         for (Worker worker : workers()) {
-            WorkerRunner shared = worker == journal ? journal.sharedRunner() : null;
+            WorkerRunner shared = worker == parts.journal() ? parts.journal().sharedRunner() : null;
             created.put(worker, shared != null ? shared : runnerFor.apply(worker));
         }
         runners = created;
@@ -151,9 +128,9 @@ public final class NodeLifecycle<R> {
      */
     public void close(Duration limit, Runnable whileRunning) {
         // Check this before taking the monitor, because the thread that holds it waits for the threads of the node.
-        if (callbacks.isCurrent() || runners.values().stream().anyMatch(WorkerRunner::isCurrent)) {
+        if (parts.callbacks().isCurrent() || runners.values().stream().anyMatch(WorkerRunner::isCurrent)) {
             throw new IllegalStateException(GroupScope.inGroup(
-                    callbacks.group(),
+                    parts.callbacks().group(),
                     "close() cannot be called in a callback, because it waits for the threads of the"
                             + " node, and this is one of them; call it on another thread"));
         }
@@ -161,7 +138,7 @@ public final class NodeLifecycle<R> {
         if (isRunning()) {
             whileRunning.run();
         }
-        GroupScope.run(callbacks.group(), () -> stop(limit, System.nanoTime() - startNanos));
+        GroupScope.run(parts.callbacks().group(), () -> stop(limit, System.nanoTime() - startNanos));
     }
 
     private synchronized void stop(Duration limit, long usedNanos) {
@@ -169,7 +146,7 @@ public final class NodeLifecycle<R> {
             return;
         }
         closed = true;
-        Shutdown<R> shutdown = new Shutdown<>(self, loop, journal, applier, snapshots, callbacks, limit, usedNanos);
+        Shutdown<R> shutdown = new Shutdown<>(parts, limit, usedNanos);
         shutdown.stop(runners);
         usersOfPorts = shutdown.usersOfPorts();
         stopped = true;
@@ -188,15 +165,15 @@ public final class NodeLifecycle<R> {
     }
 
     private synchronized void failOpenRequests() {
-        loop.closed();
+        parts.loop().closed();
         if (runners.values().stream().allMatch(runner -> runner.thread() == null)) {
-            applier.failAll(RequestErrors::closed);
-            snapshots.failAll(RequestErrors::closed);
+            parts.applier().failAll(RequestErrors::closed);
+            parts.snapshots().failAll(RequestErrors::closed);
         } else {
-            applier.failBlockedRequests();
-            applier.failSnapshotRequests();
-            snapshots.failRequests(RequestErrors::closed);
+            parts.applier().failBlockedRequests();
+            parts.applier().failSnapshotRequests();
+            parts.snapshots().failRequests(RequestErrors::closed);
         }
-        appendListeners.close();
+        parts.appendListeners().close();
     }
 }

@@ -29,7 +29,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the requests of clients from the inbox, rejects those that cannot succeed, and submits the others to the core.
@@ -85,7 +84,7 @@ final class RequestSubmitter<R> {
         }
         OpenRequests.Batch<R> batch = new OpenRequests.Batch<>();
         long nowNanos = clock.nanoTime();
-        takeProposals(batch);
+        takeOrdered(REQUESTS_PER_TURN, command -> take(command, batch), requests::addBarrier);
         takeReads(batch, nowNanos);
         meter.requestsTaken(batch);
         submit(batch);
@@ -93,32 +92,21 @@ final class RequestSubmitter<R> {
         return true;
     }
 
-    private void takeProposals(OpenRequests.Batch<R> batch) {
-        Consumer<Request.Propose<R>> take = next -> take(next, batch);
-        int taken = 0;
-        for (Inbox.Ordered<R> next = inbox.pollProposal();
-                next != null;
-                next = taken < REQUESTS_PER_TURN ? inbox.pollProposal() : null) {
-            if (next instanceof Request.Propose<R> first) {
-                taken += forEachInBatch(first, take);
+    /** Takes commands and barriers in their order, until the limit is reached. Never divides a batch. */
+    private void takeOrdered(int limit, Consumer<Request.Propose<R>> commands, Consumer<Request.Read<?>> barriers) {
+        Inbox.Ordered<R> next = inbox.pollProposal();
+        for (int taken = 1; next != null; taken++) {
+            Inbox.Ordered<R> following = null;
+            if (next instanceof Request.Propose<R> command) {
+                following = command.takeNext();
+                inbox.count(-1, -command.weight);
+                commands.accept(command);
             } else if (next instanceof Inbox.Barrier<R> barrier) {
                 inbox.count(-1, 0);
-                requests.addBarrier(barrier.read());
-                taken++;
+                barriers.accept(barrier.read());
             }
+            next = following == null && taken < limit ? inbox.pollProposal() : following;
         }
-    }
-
-    /** Passes a proposal and those that follow it in its batch to an action. Returns their number. */
-    private int forEachInBatch(Request.Propose<R> first, Consumer<Request.Propose<R>> action) {
-        int size = 0;
-        for (Request.Propose<R> next = first; next != null; size++) {
-            Request.Propose<R> following = next.takeNext();
-            inbox.count(-1, -next.weight);
-            action.accept(next);
-            next = following;
-        }
-        return size;
     }
 
     private void take(Request.Propose<R> next, OpenRequests.Batch<R> batch) {
@@ -146,7 +134,9 @@ final class RequestSubmitter<R> {
 
     private void takeReads(OpenRequests.Batch<R> batch, long nowNanos) {
         int taken = 0;
-        for (Request.Read<?> next = inbox.pollRead(); next != null; next = nextIfRoom(++taken, inbox::pollRead)) {
+        for (Request.Read<?> next = inbox.pollRead();
+                next != null;
+                next = ++taken < REQUESTS_PER_TURN ? inbox.pollRead() : null) {
             String excluded = loop.whyExcluded();
             if (applier.waitingReads() >= config.raft().limits().maxPendingReads()
                     || !requests.reads().hasRoom()) {
@@ -176,10 +166,6 @@ final class RequestSubmitter<R> {
         if (inbox.pollAbortTransfer()) {
             loop.step(ABORT);
         }
-    }
-
-    private static <T> @Nullable T nextIfRoom(int taken, Supplier<@Nullable T> poll) {
-        return taken < REQUESTS_PER_TURN ? poll.get() : null;
     }
 
     /** Submits requests to the core. */
@@ -225,15 +211,7 @@ final class RequestSubmitter<R> {
 
     /** Fails all requests in the inbox. */
     void failAll(Supplier<RaftException> why) {
-
-        for (Inbox.Ordered<R> next = inbox.pollProposal(); next != null; next = inbox.pollProposal()) {
-            if (next instanceof Request.Propose<R> first) {
-                forEachInBatch(first, command -> command.fail(why.get()));
-            } else if (next instanceof Inbox.Barrier<R> barrier) {
-                inbox.count(-1, 0);
-                barrier.read().fail(why.get());
-            }
-        }
+        takeOrdered(Integer.MAX_VALUE, command -> command.fail(why.get()), barrier -> barrier.fail(why.get()));
         for (Request.Read<?> next = inbox.pollRead(); next != null; next = inbox.pollRead()) {
             next.fail(why.get());
         }

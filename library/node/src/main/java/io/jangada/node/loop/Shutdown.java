@@ -3,13 +3,8 @@ package io.jangada.node.loop;
 import static io.jangada.api.internal.GroupScope.inGroup;
 
 import io.jangada.api.internal.GroupScope;
-import io.jangada.core.model.NodeId;
 import io.jangada.node.Worker;
-import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.CallWatchdog;
-import io.jangada.node.disk.Journal;
-import io.jangada.node.disk.SnapshotWorker;
-import io.jangada.node.thread.CallbackExecutor;
 import io.jangada.node.thread.Rounds;
 import io.jangada.node.thread.WorkerRunner;
 import java.time.Duration;
@@ -19,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,33 +30,16 @@ final class Shutdown<R> {
     /** The time for the applier to finish its work, before the requests that wait for it fail. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final NodeId self;
-    private final NodeLoop<R> loop;
-    private final Journal journal;
-    private final Applier<R> applier;
-    private final SnapshotWorker snapshots;
-    private final CallbackExecutor callbacks;
+    private final NodeParts<R> parts;
     private final Duration limit;
     private final long untilNanos;
     private final List<BooleanSupplier> usersOfPorts = new ArrayList<>();
 
-    Shutdown(
-            NodeId self,
-            NodeLoop<R> loop,
-            Journal journal,
-            Applier<R> applier,
-            SnapshotWorker snapshots,
-            CallbackExecutor callbacks,
-            Duration limit,
-            long usedNanos) {
-        this.self = self;
-        this.loop = loop;
-        this.journal = journal;
-        this.applier = applier;
-        this.snapshots = snapshots;
-        this.callbacks = callbacks;
+    Shutdown(NodeParts<R> parts, Duration limit, long usedNanos) {
+        this.parts = parts;
         this.limit = limit;
         this.untilNanos = System.nanoTime() + limit.toNanos() - usedNanos;
     }
@@ -77,40 +54,40 @@ final class Shutdown<R> {
      * @param runners the runner of each worker, that of the loop first; empty if the node has no threads
      */
     void stop(Map<Worker, WorkerRunner> runners) {
-        snapshots.abandon();
+        parts.snapshots().abandon();
         runners.values().forEach(WorkerRunner::stop);
         if (runners.isEmpty()) {
-            Optional.ofNullable(journal.sharedRunner()).ifPresent(WorkerRunner::stop);
-            loop.closed();
+            Optional.ofNullable(parts.journal().sharedRunner()).ifPresent(WorkerRunner::stop);
+            parts.loop().closed();
         }
         runners.forEach(this::await);
     }
 
     private void await(Worker worker, WorkerRunner runner) {
-        boolean ended = worker == applier ? awaitApplier(runner) : runner.awaitEnd(leftNanos());
+        boolean ended = worker == parts.applier() ? awaitApplier(runner) : runner.awaitEnd(leftNanos());
         if (worker instanceof Rounds) {
             if (ended) {
-                loop.closed();
+                parts.loop().closed();
             }
         } else if (!ended) {
             abandon(worker, runner);
-        } else if (worker == journal) {
+        } else if (worker == parts.journal()) {
             writeLastCheckpoint();
         }
     }
 
     /** Uses a thread of its own, because the disk may hang, and an interrupt of the caller would close the file. */
     private void writeLastCheckpoint() {
-        if (!journal.needsLastCheckpoint()) {
+        if (!parts.journal().needsLastCheckpoint()) {
             return;
         }
         CompletableFuture<Boolean> written = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
-                    GroupScope.run(callbacks.group(), journal::writeLastCheckpoint);
+                    GroupScope.run(parts.callbacks().group(), parts.journal()::writeLastCheckpoint);
                     written.complete(true);
                 },
-                "jangada-" + self + "-checkpoint");
+                "jangada-" + parts.self() + "-checkpoint");
         thread.setDaemon(true);
         thread.start();
         if (!written.completeOnTimeout(false, leftNanos(), TimeUnit.NANOSECONDS).join()) {
@@ -122,8 +99,8 @@ final class Shutdown<R> {
     private boolean awaitApplier(WorkerRunner runner) {
         boolean ended = runner.awaitEnd(Math.min(GRACE_NANOS, leftNanos()));
         while (!ended && untilNanos - System.nanoTime() > 0) {
-            applier.failBlockedRequests();
-            callbacks.addThreadsIfStuck();
+            parts.applier().failBlockedRequests();
+            parts.callbacks().addThreadsIfStuck();
             ended = runner.awaitEnd(STEP_NANOS);
         }
         return ended;
@@ -135,9 +112,9 @@ final class Shutdown<R> {
             return;
         }
         boolean inUserCode = false;
-        if (worker == applier) {
-            applier.calls().abandon();
-            inUserCode = applier.calls().borrow(call -> report(call.what(), call.thread()));
+        if (worker == parts.applier()) {
+            parts.applier().calls().abandon();
+            inUserCode = parts.applier().calls().borrow(call -> report(call.what(), call.thread()));
         }
         if (!inUserCode) {
             usersOfPorts.add(() -> !runner.awaitEnd(1));
@@ -147,25 +124,18 @@ final class Shutdown<R> {
 
     /** Waits for the callbacks of the requests that have failed. */
     void awaitCallbacks() {
-        boolean interrupted = false;
-        while (!callbacks.isIdle() && untilNanos - System.nanoTime() > 0) {
-            callbacks.addThreadsIfStuck();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-            // With the interrupt status set, the thread would not sleep.
-            interrupted |= Thread.interrupted();
+        while (!WorkerRunner.await(parts.callbacks()::isIdle, Math.min(CHECK_NANOS, leftNanos())) && leftNanos() > 1) {
+            parts.callbacks().addThreadsIfStuck();
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        callbacks.running().forEach(call -> report(call.what(), call.thread()));
-        callbacks.nodeClosed();
+        parts.callbacks().running().forEach(call -> report(call.what(), call.thread()));
+        parts.callbacks().nodeClosed();
     }
 
     private void report(String what, Thread thread) {
         LOG.warn(
                 inGroup("node {} is closed, but {} has not returned within {} s. Do not close what it"
                         + " uses before it returns; the thread {} ends then. Its stack:{}"),
-                self,
+                parts.self(),
                 what,
                 limit.toSeconds(),
                 thread.getName(),

@@ -121,7 +121,7 @@ public final class GroupMemory {
         return message instanceof SnapshotRequest piece ? piece.chunk().length : 0;
     }
 
-    private static long weightOf(List<Entry> entries) {
+    public static long weightOf(List<Entry> entries) {
         long weight = 0;
         for (Entry entry : entries) {
             weight += entry.weight();

@@ -40,7 +40,7 @@ public final class ApplyTimer {
         }
         measures = false;
         long nanos = meters.nanoTime() - startNanos;
-        meters.entriesApplied(entries, nanos);
+        meters.each(listener -> listener.entriesApplied(entries, nanos));
         ApplyBatchEvent ended = event;
         if (ended != null) {
             ended.entries = entries;

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The metrics listeners of a node. Each measurement of a batch or message has its own method, which allocates nothing.
- * Thread-safe.
- */
+/** The metrics listeners of a node. Thread-safe. */
 public final class Meters {
     private static final Logger LOG = LoggerFactory.getLogger(Meters.class);
 
@@ -30,11 +27,6 @@ public final class Meters {
 
     /** The latest restored snapshot. The first one is often restored before a listener can be added. */
     private record Restored(long bytes, long nanos) {}
-
-    /** Creates the meters of a node that runs on no host. */
-    public Meters(Clock clock) {
-        this(clock, null);
-    }
 
     /** @param group the group that log lines name. The shared journal of a host calls listeners outside its scope */
     public Meters(Clock clock, @Nullable GroupId group) {
@@ -72,87 +64,7 @@ public final class Meters {
         return clock.nanoTime();
     }
 
-    public void commandsTaken(int commands, long nanos) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.commandsTaken(commands, nanos);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    public void commandsCommitted(int commands, long nanos) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.commandsCommitted(commands, nanos);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    public void commandsCompleted(int commands, long nanos) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.commandsCompleted(commands, nanos);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    public void readsTaken(int reads) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.readsTaken(reads);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    public void entriesWritten(int entries, long bytes, long writeNanos, long syncNanos) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.entriesWritten(entries, bytes, writeNanos, syncNanos);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    public void entriesApplied(long entries, long nanos) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.entriesApplied(entries, nanos);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    public void loopWorked(long nanos) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.loopWorked(nanos);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    public void messageHandled(String type, long nanos) {
-        for (MetricsListener listener : listeners) {
-            try {
-                listener.messageHandled(type, nanos);
-            } catch (Throwable e) {
-                failed(listener, e);
-            }
-        }
-    }
-
-    /** Calls all listeners with a rare measurement. */
+    /** Calls all listeners with a measurement. */
     public void each(Consumer<MetricsListener> call) {
         for (MetricsListener listener : listeners) {
             call(listener, call);
@@ -163,14 +75,10 @@ public final class Meters {
         try {
             call.accept(listener);
         } catch (Throwable e) {
-            failed(listener, e);
+            // The next call would probably fail too.
+            remove(listener);
+            LOG.warn(inGroup(group, "the metrics listener {} threw an exception and gets no more calls"), listener, e);
         }
-    }
-
-    /** Removes the listener, because the next call would probably fail too. */
-    private void failed(MetricsListener listener, Throwable cause) {
-        remove(listener);
-        LOG.warn(inGroup(group, "the metrics listener {} threw an exception and gets no more calls"), listener, cause);
     }
 
     synchronized void restored(long bytes, long nanos) {

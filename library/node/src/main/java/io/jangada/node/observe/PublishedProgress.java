@@ -1,20 +1,29 @@
 package io.jangada.node.observe;
 
+import io.jangada.api.NodeEvent;
 import io.jangada.core.Raft;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * The replication progress of the other members, at most one heartbeat interval old. The loop updates it; any thread
- * reads it.
+ * The replication progress of the other members, at most one heartbeat interval old. Reports when a member stops to
+ * answer this leader, and when it answers again. The loop updates it; any thread reads it.
  */
 public final class PublishedProgress {
-    private long intervalNanos;
+    private final Observers observers;
+    /** The members that do not answer, with the time of the latest message that they have answered. */
+    private final Map<NodeId, Long> silentSince = new HashMap<>();
+
     private volatile List<PeerProgress> latest = List.of();
     private long publishedAtNanos;
 
-    public PublishedProgress(long intervalNanos) {
-        this.intervalNanos = intervalNanos;
+    public PublishedProgress(Observers observers) {
+        this.observers = observers;
     }
 
     /** Returns the latest progress; empty if this node does not lead. */
@@ -22,24 +31,27 @@ public final class PublishedProgress {
         return latest;
     }
 
-    /** Updates the progress if it is due. Returns whether it was. */
-    public boolean update(Raft raft, boolean leads, long nowNanos) {
-        if (!leads) {
-            boolean changed = !latest.isEmpty();
-            if (changed) {
-                latest = List.of();
-            }
-            return changed;
-        }
-        if (latest.isEmpty() || nowNanos - publishedAtNanos >= intervalNanos) {
+    /** Updates the progress if it is due. */
+    public void update(Raft raft, boolean leads, Timing timing, long nowNanos) {
+        if (latest.isEmpty() ? leads : !leads || nowNanos - publishedAtNanos >= timing.heartbeatIntervalNanos()) {
             publishedAtNanos = nowNanos;
             latest = raft.progress(nowNanos);
-            return true;
+            silentSince
+                    .keySet()
+                    .removeIf(node -> latest.stream().map(PeerProgress::node).noneMatch(node::equals));
+            latest.forEach(member -> observe(member, timing.electionTimeoutMinNanos(), nowNanos));
         }
-        return false;
     }
 
-    public void setIntervalNanos(long value) {
-        intervalNanos = value;
+    private void observe(PeerProgress member, long limitNanos, long nowNanos) {
+        long heardAtNanos = nowNanos - member.unheardForNanos();
+        Long since = silentSince.get(member.node());
+        if (since == null && member.unheardForNanos() >= limitNanos) {
+            silentSince.put(member.node(), heardAtNanos);
+            observers.publish(new NodeEvent.ContactLost(member.node(), Duration.ofNanos(member.unheardForNanos())));
+        } else if (since != null && member.unheardForNanos() < limitNanos) {
+            silentSince.remove(member.node());
+            observers.publish(new NodeEvent.ContactResumed(member.node(), Duration.ofNanos(heardAtNanos - since)));
+        }
     }
 }

@@ -57,46 +57,24 @@ public final class PublishedStatus {
         raft = next;
     }
 
-    /** Replaces the status, unless the node is closed. Calls the listeners if the change concerns them. */
+    /** Replaces the status and calls the listeners, unless the node is closed. */
     public synchronized void update(NodeStatus next) {
-        NodeStatus previous = latest;
-        if (previous.health() == Health.CLOSED) {
+        if (latest.health() == Health.CLOSED) {
             return;
         }
         raft = next.raft();
         latest = next;
-        if (!listeners.isEmpty() && differs(previous, next)) {
+        if (!listeners.isEmpty()) {
             NodeStatus changed = withDisk(next, next.disk());
             listeners.forEach(listener -> listener.offer(changed));
         }
-    }
-
-    private static boolean differs(NodeStatus previous, NodeStatus next) {
-        return previous.health() != next.health()
-                || previous.removed() != next.removed()
-                || !previous.rejectedBy().equals(next.rejectedBy())
-                || differs(previous.raft(), next.raft())
-                || differs(previous.disk(), next.disk());
-    }
-
-    private static boolean differs(RaftStatus previous, RaftStatus next) {
-        return previous.term() != next.term()
-                || previous.role() != next.role()
-                || !previous.leader().equals(next.leader())
-                || !previous.membership().equals(next.membership());
-    }
-
-    private static boolean differs(DiskStatus previous, DiskStatus next) {
-        return previous.space().level() != next.space().level()
-                || previous.space().isFull() != next.space().isFull()
-                || previous.stall().isThere() != next.stall().isThere();
     }
 
     /** Adds a listener and calls it with the current status. */
     public synchronized void addListener(Consumer<NodeStatus> listener) {
         ListenerQueue<NodeStatus> queue = new ListenerQueue<>("a status listener", listener, callbacks);
         listeners.add(queue);
-        // With the disk of the latest update, because the next update is compared with that one.
+        // With the disk of the latest update, because a later measurement has a call of its own.
         queue.offer(withDisk(latest, latest.disk()));
     }
 

@@ -64,7 +64,7 @@ public final class WriteTimer {
         }
         long writeNanos = syncStartNanos - startNanos;
         long syncNanos = meters.nanoTime() - syncStartNanos;
-        meters.entriesWritten(entries, bytes, writeNanos, syncNanos);
+        meters.each(listener -> listener.entriesWritten(entries, bytes, writeNanos, syncNanos));
         LogWriteEvent ended = event;
         if (ended != null) {
             ended.entries = entries;

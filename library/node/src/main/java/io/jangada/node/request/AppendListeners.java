@@ -27,11 +27,14 @@ public final class AppendListeners {
         }
     }
 
-    private final Executor inOrder;
+    private final Executor callbacks;
     private final Queue<HeldResult<?>> held = new ConcurrentLinkedQueue<>();
 
-    public AppendListeners(Executor inOrder) {
-        this.inOrder = inOrder;
+    /** Ends after the latest call. Only for the thread of the loop. */
+    private CompletableFuture<Void> calls = CompletableFuture.completedFuture(null);
+
+    public AppendListeners(Executor callbacks) {
+        this.callbacks = callbacks;
     }
 
     /**
@@ -41,7 +44,7 @@ public final class AppendListeners {
     CompletableFuture<Void> call(
             Consumer<? super LogPosition> listener, LogPosition position, CompletableFuture<?> command) {
         CompletableFuture<Void> returned = new CompletableFuture<>();
-        inOrder.execute(() -> {
+        Runnable call = () -> {
             try {
                 if (!command.isDone()) {
                     listener.accept(position);
@@ -54,7 +57,8 @@ public final class AppendListeners {
                         e);
             }
             returned.complete(null);
-        });
+        };
+        calls = calls.whenCompleteAsync((none, failure) -> call.run(), callbacks);
         return returned;
     }
 

@@ -20,7 +20,7 @@ public final class CommandStages {
     public void taken(OpenRequests.Batch<?> batch) {
         int reads = batch.reads().size();
         if (reads > 0 && meters.isOn()) {
-            meters.readsTaken(reads);
+            meters.each(listener -> listener.readsTaken(reads));
         }
         if (!batch.proposals().isEmpty() && isOn()) {
             taken(batch.proposals());
@@ -30,7 +30,7 @@ public final class CommandStages {
     private void taken(List<? extends Request.Propose<?>> commands) {
         Request.Propose<?> first = commands.get(0);
         long nanos = meters.nanoTime() - first.createdAtNanos;
-        meters.commandsTaken(commands.size(), nanos);
+        meters.each(listener -> listener.commandsTaken(commands.size(), nanos));
         if (Meters.hasRecorder() && new CommandBatchEvent().isEnabled()) {
             CommandBatchEvent event = new CommandBatchEvent();
             event.commands = commands.size();
@@ -47,7 +47,7 @@ public final class CommandStages {
         }
         long nowNanos = meters.nanoTime();
         long nanos = nowNanos - commands.get(0).changedAtNanos;
-        meters.commandsCommitted(commands.size(), nanos);
+        meters.each(listener -> listener.commandsCommitted(commands.size(), nanos));
         for (Request.Propose<?> command : commands) {
             CommandBatchEvent event = command.batch;
             if (event != null) {
@@ -64,7 +64,7 @@ public final class CommandStages {
     public void completed(int commands, Request.Propose<?> first) {
         if (meters.isOn()) {
             long nanos = meters.nanoTime() - first.createdAtNanos;
-            meters.commandsCompleted(commands, nanos);
+            meters.each(listener -> listener.commandsCompleted(commands, nanos));
         }
     }
 

@@ -82,10 +82,6 @@ public final class Inbox<R> {
     private final AtomicBoolean abortTransfer = new AtomicBoolean();
     private volatile Runnable signal = () -> {};
 
-    public Inbox(int capacity) {
-        this(capacity, null);
-    }
-
     /** @param host null if the node runs on no host. A host has many nodes, so their queues start small. */
     public Inbox(int capacity, @Nullable HostMemory host) {
         boolean growing = host != null;
@@ -199,10 +195,6 @@ public final class Inbox<R> {
         Outbox.wake(signal, outbox);
     }
 
-    public void space(StorageSpace space) {
-        report(new Space(space));
-    }
-
     public void event(Event event) {
         report(new CoreEvent(event));
     }
@@ -211,24 +203,7 @@ public final class Inbox<R> {
         report(new Failed(what, cause));
     }
 
-    public void connected(NodeId peer, long incarnation, boolean readsIdentity) {
-        event(new Event.PeerConnected(peer, incarnation, readsIdentity));
-        report(new Connected(peer));
-    }
-
-    public void replaceBy(SnapshotMeta stored) {
-        report(new ReplaceBy(stored));
-    }
-
-    public void reconfigured(NodeConfig config) {
-        report(new Reconfigured(config));
-    }
-
-    public void notSent(Message message) {
-        report(new NotSent(message));
-    }
-
-    private void report(Report report) {
+    public void report(Report report) {
         reports.add(report);
         signal.run();
     }

@@ -13,9 +13,7 @@ import io.jangada.core.step.Effects;
 import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -26,12 +24,10 @@ import java.util.function.Supplier;
  * out, for example by adding a voter after it has caught up. A change that no leader has accepted is held and submitted
  * again.
  */
-public final class OpenChanges {
+public final class OpenChanges extends RequestTable<GroupOperation.Change> {
     private static final String ADVICE = "; look at the membership in the status of the node";
 
-    private final Map<Long, GroupOperation.Change> open = new LinkedHashMap<>();
     private final boolean holdUntilLeader;
-    private long retryNanos;
     private long reportNanos;
     private long answerNanos;
 
@@ -40,21 +36,11 @@ public final class OpenChanges {
         configure(config);
     }
 
+    @Override
     void configure(NodeConfig config) {
-        retryNanos = config.raft().timing().electionTimeoutMinNanos();
+        super.configure(config);
         reportNanos = 3 * config.raft().timing().heartbeatIntervalNanos();
         answerNanos = TimeUnit.NANOSECONDS.convert(config.requestTimeout());
-    }
-
-    int size() {
-        return open.size();
-    }
-
-    /** Adds a change, or gives one that is submitted again a new id. */
-    void add(long id, GroupOperation.Change change) {
-        open.remove(change.id);
-        change.id = id;
-        open.put(id, change);
     }
 
     /** Records that a leader has appended a change to its log. */
@@ -188,30 +174,23 @@ public final class OpenChanges {
         return again;
     }
 
-    /** Fails overdue changes. Returns the held ones to submit again. */
-    List<GroupOperation.Change> expire(RaftStatus status, long nowNanos) {
-        NodeId leader = status.leader();
-        List<GroupOperation.Change> again = new ArrayList<>();
-        for (GroupOperation.Change change : List.copyOf(open.values())) {
-            boolean late = nowNanos - change.deadlineNanos >= 0;
-            if (change.isHeld()) {
-                if (late) {
-                    ChangeRefusal reason = change.temporaryRefusal;
-                    fail(change, reason == null ? RequestErrors.noLeader(status) : new ChangeRefusedException(reason));
-                } else if (!leader.isNone() && nowNanos - change.changedAtNanos >= pauseOf(change)) {
-                    again.add(change);
-                }
-            } else if (late) {
-                fail(
-                        change,
-                        new OutcomeUnknownException(
-                                "the change was not finished in time; it may still take effect later" + ADVICE));
-            } else if (change.index == 0 && nowNanos - change.changedAtNanos >= answerNanos) {
-                // Only the work after the append can take long. Before it, a missing answer means a lost message.
-                fail(change, new OutcomeUnknownException("no leader has answered the change" + ADVICE));
-            }
+    @Override
+    RaftException overdue(GroupOperation.Change change, RaftStatus status) {
+        if (!change.isHeld()) {
+            return new OutcomeUnknownException(
+                    "the change was not finished in time; it may still take effect later" + ADVICE);
         }
-        return again;
+        ChangeRefusal reason = change.temporaryRefusal;
+        return reason == null ? RequestErrors.noLeader(status) : new ChangeRefusedException(reason);
+    }
+
+    @Override
+    boolean review(GroupOperation.Change change, RaftStatus status, long nowNanos) {
+        if (!change.isHeld() && change.index == 0 && nowNanos - change.changedAtNanos >= answerNanos) {
+            // Only the work after the append can take long. Before it, a missing answer means a lost message.
+            fail(change, new OutcomeUnknownException("no leader has answered the change" + ADVICE));
+        }
+        return change.isHeld() && !status.leader().isNone() && nowNanos - change.changedAtNanos >= pauseOf(change);
     }
 
     /** A refused promotion is repeated once, because only the next heartbeats show that a learner has the state. */
@@ -219,32 +198,15 @@ public final class OpenChanges {
         return change.temporaryRefusal == ChangeRefusal.LEARNER_BEHIND ? reportNanos : retryNanos;
     }
 
-    private void fail(GroupOperation.Change change, RaftException why) {
-        open.remove(change.id);
-        change.fail(why);
-    }
-
     private static OutcomeUnknownException leadershipChangedError(GroupOperation.Change change) {
         return new OutcomeUnknownException("leadership changed after the change was submitted in term " + change.term
                 + "; it may or may not take effect" + ADVICE);
     }
 
-    /** See {@link OpenRequests#failAll}. */
-    void failAll(Supplier<RaftException> notSubmitted) {
-        for (GroupOperation.Change change : open.values()) {
-            change.fail(
-                    change.isHeld()
-                            ? notSubmitted.get()
-                            : new OutcomeUnknownException("this node stopped during the change" + ADVICE));
-        }
-        open.clear();
-    }
-
-    long nextDeadline(long nowNanos) {
-        long next = Long.MAX_VALUE;
-        for (GroupOperation.Change change : open.values()) {
-            next = Math.min(next, Math.min(nowNanos + retryNanos, change.deadlineNanos));
-        }
-        return next;
+    @Override
+    RaftException stopped(GroupOperation.Change change, Supplier<RaftException> notSubmitted) {
+        return change.isHeld()
+                ? notSubmitted.get()
+                : new OutcomeUnknownException("this node stopped during the change" + ADVICE);
     }
 }

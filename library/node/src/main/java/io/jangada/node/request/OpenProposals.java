@@ -8,8 +8,6 @@ import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,30 +25,21 @@ import org.jspecify.annotations.Nullable;
  * transfer, the previous leader still answers it, and the next one commits its entry. After any other change of the
  * leadership, its outcome is unknown.
  */
-public final class OpenProposals<R> {
-    private final Map<Long, Request.Propose<R>> open = new LinkedHashMap<>();
+public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
     private final Map<Long, Request.Propose<R>> byIndex = new HashMap<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicLong weight = new AtomicLong();
     private final boolean holdUntilLeader;
-    private long retryNanos;
     /** The term of this node at the latest change of the leadership. */
     private long term;
-
-    private long nextScanNanos = Long.MIN_VALUE / 2;
-    /** A lower bound of the open deadlines, which need not be in order of arrival; valid if any command is open. */
-    private long firstDeadlineNanos;
 
     public OpenProposals(NodeConfig config) {
         this.holdUntilLeader = config.raft().options().forwardProposals();
         configure(config);
     }
 
-    void configure(NodeConfig config) {
-        retryNanos = config.raft().timing().electionTimeoutMinNanos();
-    }
-
     /** Returns the number of commands. Thread-safe. */
+    @Override
     public int size() {
         return size.get();
     }
@@ -66,28 +55,16 @@ public final class OpenProposals<R> {
         weight.setRelease(weight.getPlain() + addedWeight);
     }
 
+    public void add(long id, Request.Propose<R> proposal) {
+        proposal.firstId = id;
+        put(id, proposal);
+        changed(proposal.weight);
+    }
+
     private void remove(Request.Propose<R> proposal) {
         if (open.remove(proposal.id) != null) {
             changed(-proposal.weight);
         }
-    }
-
-    public void add(long id, Request.Propose<R> proposal) {
-        proposal.id = id;
-        proposal.firstId = id;
-        if (open.isEmpty() || proposal.deadlineNanos - firstDeadlineNanos < 0) {
-            firstDeadlineNanos = proposal.deadlineNanos;
-        }
-        open.put(id, proposal);
-        changed(proposal.weight);
-    }
-
-    /** Gives a held command a new id, so that a late answer to the previous submission does not match the next one. */
-    void renumber(long id, Request.Propose<R> proposal) {
-        open.remove(proposal.id);
-        proposal.id = id;
-        proposal.repeated = false;
-        open.put(id, proposal);
     }
 
     /**
@@ -143,8 +120,7 @@ public final class OpenProposals<R> {
         proposal.appendedAt(position.index(), position.term());
         Request.Propose<R> displaced = byIndex.put(position.index(), proposal);
         if (displaced != null) {
-            remove(displaced);
-            displaced.fail(leadershipChangedError(displaced));
+            fail(displaced, leadershipChangedError(displaced));
         }
     }
 
@@ -199,95 +175,50 @@ public final class OpenProposals<R> {
     public List<Request.Propose<R>> leadershipChanged(RaftStatus status) {
         term = status.term();
         List<Request.Propose<R>> again = new ArrayList<>();
-        for (Iterator<Request.Propose<R>> all = open.values().iterator(); all.hasNext(); ) {
-            Request.Propose<R> proposal = all.next();
+        for (Request.Propose<R> proposal : List.copyOf(open.values())) {
             if (proposal.isHeld()) {
                 if (!status.leader().isNone()) {
                     again.add(proposal);
                 }
             } else if (proposal.term == term ? status.leader().isNone() : proposal.term + 1 != term) {
-                all.remove();
-                changed(-proposal.weight);
-                proposal.releaseCommand();
-                removeFromIndex(proposal);
-                proposal.fail(leadershipChangedError(proposal));
-            }
-        }
-        return again;
-    }
-
-    /** Fails overdue commands. Returns the held ones to submit again. */
-    List<Request.Propose<R>> expire(RaftStatus status, long nowNanos) {
-        while (!open.isEmpty()) {
-            Request.Propose<R> oldest = open.values().iterator().next();
-            if (nowNanos - oldest.deadlineNanos < 0) {
-                break;
-            }
-            failOverdue(oldest, status);
-        }
-        if (open.isEmpty() || (nowNanos - nextScanNanos < 0 && nowNanos - firstDeadlineNanos < 0)) {
-            return List.of();
-        }
-        // A scan in every turn would cost more than the rest of the turn.
-        nextScanNanos = nowNanos + retryNanos / 4;
-        long firstNanos = nowNanos + Long.MAX_VALUE / 2;
-        List<Request.Propose<R>> again = new ArrayList<>();
-        for (Request.Propose<R> proposal : List.copyOf(open.values())) {
-            if (nowNanos - proposal.deadlineNanos >= 0) {
-                // Renumbering moves a command after later ones, so the loop above may have missed it.
-                failOverdue(proposal, status);
-                continue;
-            }
-            firstNanos = proposal.deadlineNanos - firstNanos < 0 ? proposal.deadlineNanos : firstNanos;
-            boolean waited = nowNanos - proposal.changedAtNanos >= retryNanos;
-            if (waited && proposal.isHeld() && !status.leader().isNone()) {
-                again.add(proposal);
-            } else if (waited && !proposal.isHeld() && proposal.term != status.term()) {
                 fail(proposal, leadershipChangedError(proposal));
             }
         }
-        firstDeadlineNanos = firstNanos;
         return again;
     }
 
-    private void failOverdue(Request.Propose<R> proposal, RaftStatus status) {
-        fail(
-                proposal,
-                proposal.isHeld()
-                        ? RequestErrors.noLeader(status)
-                        : new OutcomeUnknownException(
-                                "this node did not apply the command in time; it may still take effect later"));
-    }
-
-    /** See {@link OpenRequests#failAll}. */
-    void failAll(Supplier<RaftException> notSubmitted) {
-        for (Request.Propose<R> proposal : open.values()) {
-            proposal.fail(proposal.isHeld() ? notSubmitted.get() : leadershipChangedError(proposal));
+    @Override
+    boolean review(Request.Propose<R> proposal, RaftStatus status, long nowNanos) {
+        boolean waited = nowNanos - proposal.changedAtNanos >= retryNanos;
+        if (waited && !proposal.isHeld() && proposal.term != status.term()) {
+            fail(proposal, leadershipChangedError(proposal));
         }
-        open.clear();
-        changed(-weight.get());
-        byIndex.clear();
+        return waited && proposal.isHeld() && !status.leader().isNone();
     }
 
-    private void fail(Request.Propose<R> proposal, RaftException why) {
+    @Override
+    RaftException overdue(Request.Propose<R> proposal, RaftStatus status) {
+        return proposal.isHeld()
+                ? RequestErrors.noLeader(status)
+                : new OutcomeUnknownException(
+                        "this node did not apply the command in time; it may still take effect later");
+    }
+
+    @Override
+    RaftException stopped(Request.Propose<R> proposal, Supplier<RaftException> notSubmitted) {
+        return proposal.isHeld() ? notSubmitted.get() : leadershipChangedError(proposal);
+    }
+
+    @Override
+    void fail(Request.Propose<R> proposal, RaftException why) {
         remove(proposal);
         proposal.releaseCommand();
-        removeFromIndex(proposal);
+        byIndex.remove(proposal.index, proposal);
         proposal.fail(why);
-    }
-
-    private void removeFromIndex(Request.Propose<R> proposal) {
-        if (proposal.index != 0) {
-            byIndex.remove(proposal.index, proposal);
-        }
     }
 
     private static OutcomeUnknownException leadershipChangedError(Request.Propose<?> proposal) {
         return new OutcomeUnknownException("leadership changed after the command was submitted in term " + proposal.term
                 + "; it may or may not take effect");
-    }
-
-    long nextDeadline(long nowNanos) {
-        return open.isEmpty() ? Long.MAX_VALUE : Math.min(nowNanos + retryNanos, firstDeadlineNanos);
     }
 }

@@ -8,11 +8,8 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,17 +23,12 @@ import org.jspecify.annotations.Nullable;
  * confirmation by a majority is kept, because it also serves reads with {@link ReadLevel.BoundedStale}: a state machine
  * that has applied this index contains everything that was acknowledged before the confirmed read arrived.
  */
-public final class OpenReads {
-    private final Map<Long, Request.Read<?>> open = new LinkedHashMap<>();
+public final class OpenReads extends RequestTable<Request.Read<?>> {
     /** The open reads that are confirmed at an index that this node has not committed yet. */
     private final PriorityQueue<Request.Read<?>> confirmed =
             new PriorityQueue<>(Comparator.comparingLong((Request.Read<?> read) -> read.readIndex));
 
-    private long retryNanos;
     private final int maxOpen;
-    private long nextScanNanos;
-    /** A lower bound of the open deadlines, which need not be in order of arrival; valid if any read is open. */
-    private long firstDeadlineNanos;
 
     private boolean anyConfirmed;
     /** The arrival time and the index of the latest read that a majority has confirmed. */
@@ -46,29 +38,16 @@ public final class OpenReads {
 
     OpenReads(NodeConfig config) {
         configure(config);
-        this.nextScanNanos = Long.MIN_VALUE / 2;
         this.maxOpen = config.raft().limits().maxPendingReads();
-    }
-
-    void configure(NodeConfig config) {
-        retryNanos = config.raft().timing().electionTimeoutMinNanos();
     }
 
     public boolean hasRoom() {
         return open.size() < maxOpen;
     }
 
-    public int size() {
-        return open.size();
-    }
-
     void add(long id, Request.Read<?> read, long nowNanos) {
-        read.id = id;
         read.arrivedAtNanos = nowNanos;
-        if (open.isEmpty() || read.deadlineNanos - firstDeadlineNanos < 0) {
-            firstDeadlineNanos = read.deadlineNanos;
-        }
-        open.put(id, read);
+        put(id, read);
         if (anyConfirmed && read.level() instanceof ReadLevel.BoundedStale stale) {
             long lagNanos = Math.min(TimeUnit.NANOSECONDS.convert(stale.maxLag()), Long.MAX_VALUE / 4);
             if (nowNanos - lastArrivedAtNanos <= lagNanos) {
@@ -138,42 +117,15 @@ public final class OpenReads {
                 : open.values().stream().filter(read -> !read.confirmed).toList();
     }
 
-    /** Fails overdue reads. Returns those to submit again. */
-    public List<Request.Read<?>> expire(RaftStatus status, long nowNanos) {
-        NodeId leader = status.leader();
-        while (!open.isEmpty()) {
-            Request.Read<?> oldest = open.values().iterator().next();
-            if (nowNanos - oldest.deadlineNanos < 0) {
-                break;
-            }
-            failOverdue(oldest, status);
-        }
-        if (open.isEmpty() || (nowNanos - nextScanNanos < 0 && nowNanos - firstDeadlineNanos < 0)) {
-            return List.of();
-        }
-        // A scan in every turn would cost more than the rest of the turn.
-        nextScanNanos = nowNanos + retryNanos / 4;
-        firstDeadlineNanos = nowNanos + Long.MAX_VALUE / 2;
-        List<Request.Read<?>> again = new ArrayList<>();
-        for (Request.Read<?> read : List.copyOf(open.values())) {
-            if (nowNanos - read.deadlineNanos >= 0) {
-                // A barrier or a restarted read can follow later deadlines, so the loop above may have missed it.
-                failOverdue(read, status);
-                continue;
-            }
-            if (read.deadlineNanos - firstDeadlineNanos < 0) {
-                firstDeadlineNanos = read.deadlineNanos;
-            }
-            if (!leader.isNone() && !read.confirmed && nowNanos - read.changedAtNanos >= retryNanos) {
-                again.add(read);
-            }
-        }
-        return again;
+    @Override
+    boolean review(Request.Read<?> read, RaftStatus status, long nowNanos) {
+        return !status.leader().isNone() && !read.confirmed && nowNanos - read.changedAtNanos >= retryNanos;
     }
 
-    private void failOverdue(Request.Read<?> read, RaftStatus status) {
+    @Override
+    RaftException overdue(Request.Read<?> read, RaftStatus status) {
         String why = RequestErrors.whyNoLeader(status);
-        fail(read, new ReadTimeoutException(why == null ? whyLate(read) + "; known leader: " + status.leader() : why));
+        return new ReadTimeoutException(why == null ? whyLate(read) + "; known leader: " + status.leader() : why);
     }
 
     private static String whyLate(Request.Read<?> read) {
@@ -182,24 +134,18 @@ public final class OpenReads {
                 : "no majority confirmed the read in time";
     }
 
-    private void fail(Request.Read<?> read, RaftException why) {
-        open.remove(read.id);
+    @Override
+    void fail(Request.Read<?> read, RaftException why) {
         if (read.confirmed) {
             confirmed.remove(read);
         }
-        read.fail(why);
+        super.fail(read, why);
     }
 
-    /** See {@link OpenRequests#failAll}. */
+    @Override
     void failAll(Supplier<RaftException> why) {
-        for (Request.Read<?> read : open.values()) {
-            read.fail(why.get());
-        }
-        open.clear();
+        // Each removal from this queue would search it.
         confirmed.clear();
-    }
-
-    long nextDeadline(long nowNanos) {
-        return open.isEmpty() ? Long.MAX_VALUE : Math.min(nowNanos + retryNanos, firstDeadlineNanos);
+        super.failAll(why);
     }
 }

@@ -31,6 +31,7 @@ public final class OpenRequests<R> {
     private final OpenChanges changes;
     private final OpenTransfers transfers = new OpenTransfers();
     private final OpenBarriers barriers;
+    private final List<RequestTable<?>> tables;
     private long nextId;
 
     /**
@@ -44,13 +45,13 @@ public final class OpenRequests<R> {
         this.barriers = new OpenBarriers(proposals);
         this.reads = new OpenReads(config);
         this.changes = new OpenChanges(config);
+        this.tables = List.of(proposals, reads, changes, transfers, barriers);
         this.nextId = firstId;
+        configure(config);
     }
 
     public void configure(NodeConfig config) {
-        proposals.configure(config);
-        reads.configure(config);
-        changes.configure(config);
+        tables.forEach(table -> table.configure(config));
     }
 
     public OpenProposals<R> proposals() {
@@ -92,9 +93,9 @@ public final class OpenRequests<R> {
 
     public void add(GroupOperation operation) {
         if (operation instanceof GroupOperation.Change change) {
-            changes.add(nextId++, change);
+            changes.put(nextId++, change);
         } else {
-            transfers.add(nextId++, operation);
+            transfers.put(nextId++, operation);
         }
     }
 
@@ -115,32 +116,23 @@ public final class OpenRequests<R> {
     public Batch<R> leadershipChanged(RaftStatus status) {
         transfers.leadershipChanged(status);
         return new Batch<>(
-                renumbered(proposals.leadershipChanged(status)),
+                renumbered(proposals, proposals.leadershipChanged(status)),
                 reads.leadershipChanged(status.leader()),
-                renumberedChanges(changes.leadershipChanged(status)));
+                renumbered(changes, changes.leadershipChanged(status)));
     }
 
     /** Fails overdue requests. Returns the requests to submit again. */
     public Batch<R> expire(RaftStatus status, long nowNanos) {
-        transfers.expire(nowNanos);
-        barriers.expire(nowNanos);
+        transfers.expire(status, nowNanos);
+        barriers.expire(status, nowNanos);
         return new Batch<>(
-                renumbered(proposals.expire(status, nowNanos)),
+                renumbered(proposals, proposals.expire(status, nowNanos)),
                 reads.expire(status, nowNanos),
-                renumberedChanges(changes.expire(status, nowNanos)));
+                renumbered(changes, changes.expire(status, nowNanos)));
     }
 
-    private List<Request.Propose<R>> renumbered(List<Request.Propose<R>> again) {
-        for (Request.Propose<R> proposal : again) {
-            proposals.renumber(nextId++, proposal);
-        }
-        return again;
-    }
-
-    private List<GroupOperation.Change> renumberedChanges(List<GroupOperation.Change> again) {
-        for (GroupOperation.Change change : again) {
-            changes.add(nextId++, change);
-        }
+    private <T extends Request> List<T> renumbered(RequestTable<T> table, List<T> again) {
+        again.forEach(request -> table.put(nextId++, request));
         return again;
     }
 
@@ -150,17 +142,14 @@ public final class OpenRequests<R> {
      * @param notSubmitted creates the exception for requests that certainly had no effect
      */
     public void failAll(Supplier<RaftException> notSubmitted) {
-        proposals.failAll(notSubmitted);
-        reads.failAll(notSubmitted);
-        changes.failAll(notSubmitted);
-        transfers.failAll(notSubmitted);
-        barriers.failAll(notSubmitted);
+        tables.forEach(table -> table.failAll(notSubmitted));
     }
 
     public long nextDeadline(long nowNanos) {
-        long operations = Math.min(changes.nextDeadline(nowNanos), transfers.nextDeadline());
-        return Math.min(
-                Math.min(proposals.nextDeadline(nowNanos), reads.nextDeadline(nowNanos)),
-                Math.min(operations, barriers.nextDeadline()));
+        long next = Long.MAX_VALUE;
+        for (RequestTable<?> table : tables) {
+            next = Math.min(next, table.nextDeadline(nowNanos));
+        }
+        return next;
     }
 }

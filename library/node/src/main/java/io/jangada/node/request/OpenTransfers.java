@@ -8,26 +8,14 @@ import io.jangada.core.RaftStatus;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.TransferOutcome;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /**
  * The leadership transfers and step-downs that clients of this node have requested and that are not finished. A
  * transfer is finished when the next leader is known. The node never repeats them.
  */
-public final class OpenTransfers {
-    private final Map<Long, GroupOperation> open = new LinkedHashMap<>();
-
-    int size() {
-        return open.size();
-    }
-
-    void add(long id, GroupOperation operation) {
-        operation.id = id;
-        open.put(id, operation);
-    }
+public final class OpenTransfers extends RequestTable<GroupOperation> {
 
     public void ended(Effects.TransferEnded ended, RaftStatus status) {
         GroupOperation operation = open.get(ended.requestId());
@@ -61,42 +49,19 @@ public final class OpenTransfers {
         }
     }
 
-    void expire(long nowNanos) {
-        for (GroupOperation operation : List.copyOf(open.values())) {
-            if (nowNanos - operation.deadlineNanos >= 0) {
-                boolean transferred = operation instanceof GroupOperation.Transfer transfer && transfer.transferred;
-                fail(
-                        operation,
-                        new OutcomeUnknownException(
-                                transferred
-                                        ? "this node has transferred its leadership, but knows no new leader yet; look"
-                                                + " at the status of the other nodes"
-                                        : "the operation did not end in time; look at the status of the node"));
-            }
-        }
+    @Override
+    RaftException overdue(GroupOperation operation, RaftStatus status) {
+        return new OutcomeUnknownException(
+                operation instanceof GroupOperation.Transfer transfer && transfer.transferred
+                        ? "this node has transferred its leadership, but knows no new leader yet; look at the status of"
+                                + " the other nodes"
+                        : "the operation did not end in time; look at the status of the node");
     }
 
-    private void fail(GroupOperation operation, RaftException why) {
-        open.remove(operation.id);
-        operation.fail(why);
-    }
-
-    /** See {@link OpenRequests#failAll}. */
-    void failAll(Supplier<RaftException> notSubmitted) {
-        for (GroupOperation operation : open.values()) {
-            operation.fail(
-                    operation.isHeld()
-                            ? notSubmitted.get()
-                            : new OutcomeUnknownException("this node stopped during the leadership transfer"));
-        }
-        open.clear();
-    }
-
-    long nextDeadline() {
-        long next = Long.MAX_VALUE;
-        for (GroupOperation operation : open.values()) {
-            next = Math.min(next, operation.deadlineNanos);
-        }
-        return next;
+    @Override
+    RaftException stopped(GroupOperation operation, Supplier<RaftException> notSubmitted) {
+        return operation.isHeld()
+                ? notSubmitted.get()
+                : new OutcomeUnknownException("this node stopped during the leadership transfer");
     }
 }

@@ -26,6 +26,9 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
     /** The time at which the request was last submitted or held. */
     long changedAtNanos;
 
+    /** True if the request was sent to the leader more than once since it was last held. */
+    boolean repeated;
+
     private boolean submitted;
 
     Request(long deadlineNanos) {
@@ -42,6 +45,7 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
     /** Records that no leader accepted the request. It had no effect, so it can be submitted again. */
     void held(long nowNanos) {
         submitted = false;
+        repeated = false;
         changedAtNanos = nowNanos;
     }
 
@@ -74,9 +78,6 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
 
         /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
         long firstId;
-
-        /** True if the command was sent to the leader more than once with the same id. */
-        boolean repeated;
 
         /** The index that the leader gave to the command; 0 while it is unknown. */
         public long index;

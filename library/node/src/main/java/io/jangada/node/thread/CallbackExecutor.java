@@ -1,20 +1,14 @@
 package io.jangada.node.thread;
 
-import static io.jangada.api.internal.GroupScope.inGroup;
-
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.GroupScope;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs user code that may block on threads of its own, so that it cannot block the workers of the node: listeners, and
@@ -23,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * <p>Before {@link #start}, as in a simulation, each task runs at once on the calling thread.
  */
 public final class CallbackExecutor implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
     private static final int MAX_THREADS = 64;
 
     private final @Nullable GroupId group;
@@ -110,44 +103,6 @@ public final class CallbackExecutor implements Executor {
         GrowingExecutor threads = own;
         if (threads != null) {
             threads.adapt();
-        }
-    }
-
-    /** Creates an executor on the same threads that runs its tasks in order, one at a time. */
-    public Executor inOrder() {
-        return new InOrder();
-    }
-
-    private final class InOrder implements Executor {
-        private final Queue<Runnable> waiting = new ArrayDeque<>();
-        private boolean busy;
-
-        @Override
-        public void execute(Runnable task) {
-            synchronized (this) {
-                waiting.add(task);
-                if (busy) {
-                    return;
-                }
-                busy = true;
-            }
-            CallbackExecutor.this.execute(this::runAll);
-        }
-
-        private void runAll() {
-            for (Runnable next = next(); next != null; next = next()) {
-                try {
-                    next.run();
-                } catch (Throwable e) {
-                    LOG.warn(inGroup("a listener threw an exception; the node continues"), e);
-                }
-            }
-        }
-
-        private synchronized @Nullable Runnable next() {
-            Runnable next = waiting.poll();
-            busy = next != null;
-            return next;
         }
     }
 }

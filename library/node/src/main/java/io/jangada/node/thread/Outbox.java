@@ -61,6 +61,6 @@ public final class Outbox {
                 owners.add(member.owner());
             }
         }
-        owners.forEach(Rounds::requestRound);
+        owners.forEach(Rounds::wake);
     }
 }

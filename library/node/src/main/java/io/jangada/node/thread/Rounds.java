@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe, so another thread can continue the rounds while a step blocks.
  */
-public class Rounds implements Worker {
+public class Rounds extends SignalledWorker {
     /** Chooses where a member runs its next step. */
     public interface Placement {
         Placement IN_ROUNDS = recentNanos -> null;
@@ -45,21 +45,21 @@ public class Rounds implements Worker {
     private static final int RUNNING_AND_READY = 3;
 
     protected final Outbox outbox = new Outbox();
-    private final String role;
+
     private final Clock clock;
     private final Queue<Member> ready = new ConcurrentLinkedQueue<>();
     private final AtomicLong added = new AtomicLong();
     private final NavigableSet<Member> alarms = new TreeSet<>((one, other) ->
             Long.signum(one.alarmNanos != other.alarmNanos ? one.alarmNanos - other.alarmNanos : one.id - other.id));
     private volatile @Nullable Member only;
-    private volatile Runnable signal = () -> {};
     private final AtomicLong steps = new AtomicLong();
 
     /** The steps at the previous {@link #isStuck}, or -1 if no work waited then. */
     private long checkedSteps = -1;
 
     public Rounds(String role, Clock clock) {
-        this.role = role;
+        super(role);
+
         this.clock = clock;
     }
 
@@ -151,21 +151,6 @@ public class Rounds implements Worker {
         }
     }
 
-    /** Makes this worker run a round. */
-    public final void requestRound() {
-        signal.run();
-    }
-
-    @Override
-    public String roleName() {
-        return role;
-    }
-
-    @Override
-    public void onWork(Runnable callback) {
-        signal = callback;
-    }
-
     /** One worker in the rounds. Its steps never overlap, and a signal during a step causes another step. */
     public final class Member implements WorkerRunner, Runnable {
         private final long id = added.incrementAndGet();
@@ -209,7 +194,7 @@ public class Rounds implements Worker {
         @Override
         public void run() {
             if (enqueue()) {
-                requestRound();
+                wake();
             }
         }
 
@@ -285,7 +270,7 @@ public class Rounds implements Worker {
                 setAlarm(this, deadlineNanos);
                 if (placement != Placement.IN_ROUNDS) {
                     // The thread of the rounds may already sleep until a later alarm.
-                    requestRound();
+                    wake();
                 }
             }
             if (state.getAndSet(IDLE) == RUNNING_AND_READY) {

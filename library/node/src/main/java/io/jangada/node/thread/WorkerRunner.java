@@ -1,6 +1,7 @@
 package io.jangada.node.thread;
 
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,14 @@ public interface WorkerRunner {
 
     /** Waits for the last step after {@link #stop}, at most this long. Returns whether it has ended. */
     default boolean awaitEnd(long nanos) {
+        return await(() -> thread() == null, nanos);
+    }
+
+    /** Polls a condition for at most this long, and returns its last result. Ignores interrupts. */
+    static boolean await(BooleanSupplier done, long nanos) {
         long untilNanos = System.nanoTime() + nanos;
         boolean interrupted = false;
-        while (thread() != null && untilNanos - System.nanoTime() > 0) {
+        while (!done.getAsBoolean() && untilNanos - System.nanoTime() > 0) {
             LockSupport.parkNanos(200_000);
             // With the interrupt status set, the thread would not sleep.
             interrupted |= Thread.interrupted();
@@ -36,7 +42,7 @@ public interface WorkerRunner {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        return thread() == null;
+        return done.getAsBoolean();
     }
 
     /** Returns the thread that runs a step of the worker, or null if none does. */

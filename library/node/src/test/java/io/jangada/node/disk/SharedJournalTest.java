@@ -29,7 +29,8 @@ class SharedJournalTest implements Clock {
     }
 
     private Journal started(String name) {
-        Journal journal = new Journal(new RecordingLog(name, calls), new Inbox<>(16, null), new Meters(this), this);
+        Journal journal =
+                new Journal(new RecordingLog(name, calls), new Inbox<>(16, null), new Meters(this, null), this);
         journal.joinIfShared(shared);
         requireNonNull(journal.sharedRunner()).start();
         return journal;

@@ -48,7 +48,7 @@ public final class EffectHarness {
     final MemoryStorage storage = new MemoryStorage();
     final MemorySnapshots snapshots = new MemorySnapshots();
     final Group.RecordingMachine machine = new Group.RecordingMachine();
-    public final Inbox<String> inbox = new Inbox<>(64);
+    public final Inbox<String> inbox = new Inbox<>(64, null);
     final List<Message> sent = new ArrayList<>();
     final List<Membership> reportedMemberships = new ArrayList<>();
     public final OpenRequests<String> requests;
@@ -69,7 +69,7 @@ public final class EffectHarness {
         Raft raft = Raft.start(config.raft(), recovery.recovered(), 1, nowNanos);
         status = raft.status();
         Observers observers = new Observers(Runnable::run);
-        Meters meters = new Meters(ports.clock());
+        Meters meters = new Meters(ports.clock(), null);
         SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 machine, snapshots, SnapshotPolicy.ON_REQUEST, writer, raft.membershipAt(0), recovery);

@@ -13,7 +13,7 @@ class MetersTest {
     @Test
     void aListenerThatFailsIsRemovedAndTheNextOneGetsTheCall() {
         List<String> calls = new ArrayList<>();
-        Meters meters = new Meters(Clock.SYSTEM);
+        Meters meters = new Meters(Clock.SYSTEM, null);
         meters.add(new MetricsListener() {
             @Override
             public void loopWorked(long nanos) {
@@ -28,8 +28,8 @@ class MetersTest {
             }
         };
         meters.add(working);
-        meters.loopWorked(1);
-        meters.loopWorked(2);
+        meters.each(listener -> listener.loopWorked(1));
+        meters.each(listener -> listener.loopWorked(2));
         meters.remove(working);
         assertThat(meters.isOn()).isFalse();
         assertThat(calls).containsExactly("failing 1", "working 1", "working 2");

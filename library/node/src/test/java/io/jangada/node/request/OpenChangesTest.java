@@ -50,7 +50,7 @@ class OpenChangesTest {
 
     private GroupOperation.Change submitted(MembershipStep step) {
         GroupOperation.Change change = new GroupOperation.Change(MembershipChange.of(step), 60 * SECOND);
-        changes.add(1, change);
+        changes.put(1, change);
         change.submitted(4, nowNanos);
         return change;
     }
@@ -184,7 +184,7 @@ class OpenChangesTest {
     void withoutForwardingTheLeaderIsNamed() {
         OpenChanges strict = new OpenChanges(config(false));
         GroupOperation.Change change = new GroupOperation.Change(MembershipChange.of(addVoterC()), SECOND);
-        strict.add(1, change);
+        strict.put(1, change);
         change.submitted(4, 0);
         strict.refused(new Effects.Refused(1, Refusal.NOT_LEADER, B), 0);
         assertThat(Outcome.failureOf(change.future))
@@ -239,7 +239,7 @@ class OpenChangesTest {
     void closingFailsEachChangeWithItsOutcome() {
         GroupOperation.Change open = appendedAt10(addVoterC());
         GroupOperation.Change held = new GroupOperation.Change(MembershipChange.of(addVoterC()), SECOND);
-        changes.add(2, held);
+        changes.put(2, held);
         changes.failAll(RequestErrors::closed);
         assertThat(Outcome.failureOf(open.future)).isInstanceOf(OutcomeUnknownException.class);
         assertThat(Outcome.failureOf(held.future)).isInstanceOf(NodeClosedException.class);

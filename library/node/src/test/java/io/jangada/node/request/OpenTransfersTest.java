@@ -42,7 +42,7 @@ class OpenTransfersTest {
 
     private GroupOperation.Transfer transfer() {
         GroupOperation.Transfer transfer = new GroupOperation.Transfer(NEXT, 10, 100);
-        handovers.add(1, transfer);
+        handovers.put(1, transfer);
         transfer.submitted(4, 0);
         return transfer;
     }
@@ -102,7 +102,7 @@ class OpenTransfersTest {
     @Test
     void aStepDownCompletesWhenTheCoreReportsItsEnd() {
         GroupOperation.StepDown stepDown = new GroupOperation.StepDown(100);
-        handovers.add(1, stepDown);
+        handovers.put(1, stepDown);
         ended(TransferOutcome.DONE, NodeId.NONE);
         assertThat(stepDown.future).isCompletedWithValue(null);
     }
@@ -110,10 +110,10 @@ class OpenTransfersTest {
     @Test
     void aTransferFailsAtItsDeadline() {
         GroupOperation.Transfer transfer = transfer();
-        handovers.expire(99);
+        handovers.expire(ledBy(NodeId.NONE), 99);
         assertThat(transfer.future).isNotDone();
-        assertThat(handovers.nextDeadline()).isEqualTo(100);
-        handovers.expire(100);
+        assertThat(handovers.nextDeadline(100)).isEqualTo(100);
+        handovers.expire(ledBy(NodeId.NONE), 100);
         assertThat(Outcome.failureOf(transfer.future)).isInstanceOf(OutcomeUnknownException.class);
     }
 
