@@ -12,6 +12,7 @@ enum BenchScenario {
     CATCH_UP,
     SNAPSHOT,
     LEADER_CHANGE,
+    COSTS,
     PAYLOAD,
     OUTSTANDING,
     MEMBERS,
@@ -26,6 +27,7 @@ enum BenchScenario {
             case CATCH_UP -> new Disturbances(setup).catchUp();
             case SNAPSHOT -> new Disturbances(setup).snapshot();
             case LEADER_CHANGE -> new Disturbances(setup).leaderChange();
+            case COSTS -> Costs.run(setup);
             case PAYLOAD -> new Sweeps(setup).payload();
             case OUTSTANDING -> new Sweeps(setup).outstanding();
             case MEMBERS -> new Sweeps(setup).members();

@@ -31,6 +31,12 @@ final class BenchScenarioTest {
     }
 
     @Test
+    void costsHaveARowForEachLoad(@TempDir Path folder) throws Exception {
+        Table table = BenchScenario.COSTS.run(new ScenarioSetup(folder, 256, 1, 1, 8, 10_000));
+        assertThat(table.rows()).hasSize(4).allSatisfy(row -> assertThat(row).hasSameSizeAs(table.columns()));
+    }
+
+    @Test
     void storeSweepReportsEachSizeAndDeletesItsFiles(@TempDir Path folder) throws Exception {
         Table table = BenchScenario.STORE_SIZE.run(new ScenarioSetup(folder, 256, 1, 1, 8, 10_000));
 
