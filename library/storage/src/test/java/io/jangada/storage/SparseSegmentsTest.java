@@ -34,14 +34,17 @@ class SparseSegmentsTest {
     private long sequence;
 
     @Test
-    void largeWritesReachTheDiskOnce() throws IOException {
+    void largeWritesReachTheDiskOnceEvenBetweenSmallOnes() throws IOException {
         try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
             disk.writtenBytes = 0;
-            append(log, 1, 200, LARGE);
-            assertThat(disk.writtenBytes).isLessThan(200L * LARGE * 11 / 10);
+            for (int index = 1; index < 400; index += 2) {
+                append(log, index, index, LARGE);
+                append(log, index + 1, index + 1, 100);
+            }
+            assertThat(disk.writtenBytes).isLessThan(200L * LARGE * 12 / 10);
         }
         try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
-            assertThat(log.recovered().lastIndex()).isEqualTo(200);
+            assertThat(log.recovered().lastIndex()).isEqualTo(400);
         }
     }
 

@@ -58,6 +58,9 @@ public final class LogWriter implements LogHead.Sink, Closeable {
         }
         boolean allSynced = segments.end() == segments.durable();
         append(RecordBody.of(List.of()));
+        if (allSynced) {
+            segments.fillAhead(); // the log is idle
+        }
         allProven = allSynced;
         return true;
     }

@@ -123,19 +123,21 @@ public final class SegmentWriter implements Closeable {
             mark.encodeAtBlock(buffer.bytes(), recordsEnd, segment.header().segmentId());
         }
         write(recordsEnd);
-        long bytes = recordsEnd - durable;
-        averageBytes += (bytes - averageBytes) / 8;
-        // The last write of a load is a small checkpoint. So an idle log has space for votes even on a full disk.
-        if (bytes < largeBytes && isShortOfBlocks(recordsEnd) && disk.usableBytes() > 2L * FILL_AHEAD_BYTES) {
-            fillTo(Blocks.roundUp(recordsEnd) + FILL_AHEAD_BYTES);
+        averageBytes += (recordsEnd - durable - averageBytes) / 8;
+        if (averageBytes < largeBytes) {
+            fillAhead();
         }
         segment.file().force(false);
         durable = recordsEnd;
     }
 
-    private boolean isShortOfBlocks(long recordsEnd) {
-        return filledTo
-                < Math.min(recordsEnd + FILL_AHEAD_BYTES / 2, segment.header().capacity());
+    /** Gives the next bytes of a sparse segment their disk space, so that votes still fit if the disk becomes full. */
+    public void fillAhead() throws IOException {
+        long needed =
+                Math.min(buffer.end() + FILL_AHEAD_BYTES / 2, segment.header().capacity());
+        if (filledTo < needed && disk.usableBytes() > 2L * FILL_AHEAD_BYTES) {
+            fillTo(Blocks.roundUp(buffer.end()) + FILL_AHEAD_BYTES);
+        }
     }
 
     private void fillTo(long offset) throws IOException {

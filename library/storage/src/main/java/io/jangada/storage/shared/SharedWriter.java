@@ -276,6 +276,7 @@ public final class SharedWriter implements Closeable {
     public void sync() throws IOException {
         if (segments.end() == segments.durable()) {
             makeRoomFor(0);
+            segments.fillAhead(); // the log is idle
         }
         long newBytes = writtenBytes.get() - bytesAtLastMove + segments.end() - segments.durable();
         syncWithCopies(MIN_COPY_BYTES + 2 * newBytes);
