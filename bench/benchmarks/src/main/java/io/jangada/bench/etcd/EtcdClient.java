@@ -157,7 +157,7 @@ final class EtcdClient implements AutoCloseable {
         thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    private StatusResponse status(int member) throws IOException {
+    StatusResponse status(int member) throws IOException {
         return StatusResponse.parseFrom(members.get(member)
                 .call("/etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance())
                 .join());

@@ -4,28 +4,43 @@ import io.jangada.bench.BenchFolder;
 import io.jangada.bench.measure.FreePorts;
 import io.jangada.bench.measure.MeasuredProcess;
 import io.jangada.bench.measure.Processes;
+import io.jangada.etcd.rpc.MemberAddRequest;
+import io.jangada.etcd.rpc.MemberRemoveRequest;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Three running members of a cluster with the etcd API, and a client. Not thread-safe. */
+/** The running members of a cluster with the etcd API, and a client. Not thread-safe. */
 final class EtcdCluster implements AutoCloseable {
-    private static final int MEMBERS = 3;
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final int MEMBERS = 3;
+
+    private static final Duration START_LIMIT = Duration.ofMinutes(1);
+    private static final Duration CATCH_UP_LIMIT = Duration.ofHours(1);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final List<Process> members = new ArrayList<>();
     private final EtcdClient client;
+    private final List<String> command;
+    private final List<Integer> peerPorts;
     private final List<Integer> clientPorts;
     private final Path folder;
 
-    private EtcdCluster(List<Integer> clientPorts, Path folder) {
+    private EtcdCluster(List<String> command, int size, Path folder) throws IOException {
+        List<Integer> ports = FreePorts.take(2 * size);
+        this.command = command;
         this.folder = folder;
-        this.clientPorts = clientPorts;
+        peerPorts = ports.subList(0, size);
+        clientPorts = ports.subList(size, 2 * size);
         client = new EtcdClient(clientPorts);
+    }
+
+    static EtcdCluster start(List<String> command, Path folder) throws IOException {
+        return start(command, MEMBERS, folder);
     }
 
     /**
@@ -33,37 +48,74 @@ final class EtcdCluster implements AutoCloseable {
      *
      * @param command a program with the flags of etcd
      */
-    static EtcdCluster start(List<String> command, Path folder) throws IOException {
-        List<Integer> ports = FreePorts.take(2 * MEMBERS);
-        EtcdCluster cluster = new EtcdCluster(ports.subList(MEMBERS, 2 * MEMBERS), folder);
+    static EtcdCluster start(List<String> command, int size, Path folder) throws IOException {
+        EtcdCluster cluster = new EtcdCluster(command, size, folder);
         try {
-            List<String> peers = new ArrayList<>();
-            for (int member = 0; member < MEMBERS; member++) {
-                peers.add("node-" + member + "=" + url(ports.get(member)));
+            for (int member = 0; member < size; member++) {
+                cluster.members.add(cluster.launch(member, "new"));
             }
-            for (int member = 0; member < MEMBERS; member++) {
-                String peer = url(ports.get(member));
-                String clients = url(ports.get(member + MEMBERS));
-                List<String> line = new ArrayList<>(command);
-                line.addAll(List.of("--name", "node-" + member));
-                line.addAll(
-                        List.of("--data-dir", folder.resolve("node-" + member).toString()));
-                line.addAll(List.of("--listen-client-urls", clients, "--advertise-client-urls", clients));
-                line.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
-                line.addAll(List.of("--initial-cluster", String.join(",", peers)));
-                Path log = folder.resolve("node-" + member + ".log");
-                ProcessBuilder process =
-                        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
-                // Settings of other servers on this machine.
-                process.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
-                cluster.members.add(process.start());
-            }
-            cluster.awaitReady();
+            cluster.awaitReady(START_LIMIT);
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();
             throw e;
         }
+    }
+
+    private Process launch(int member, String state) throws IOException {
+        List<String> peers = new ArrayList<>();
+        for (int other = 0; other < peerPorts.size(); other++) {
+            peers.add("node-" + other + "=" + url(peerPorts.get(other)));
+        }
+        String peer = url(peerPorts.get(member));
+        List<String> line = new ArrayList<>(command);
+        line.addAll(List.of(
+                "--name",
+                "node-" + member,
+                "--data-dir",
+                folder.resolve("node-" + member).toString()));
+        line.addAll(List.of("--listen-client-urls", clientUrl(member), "--advertise-client-urls", clientUrl(member)));
+        line.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
+        line.addAll(List.of("--initial-cluster", String.join(",", peers), "--initial-cluster-state", state));
+        ProcessBuilder process = new ProcessBuilder(line)
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(
+                        folder.resolve("node-" + member + ".log").toFile()));
+        // Settings of other servers on this machine.
+        process.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
+        return process.start();
+    }
+
+    /** Kills a member, starts it again, and waits until it answers a linearizable read. */
+    void restart(int member) throws IOException {
+        members.get(member).destroyForcibly().onExit().join();
+        members.set(member, launch(member, "existing"));
+        awaitReady(CATCH_UP_LIMIT);
+    }
+
+    /** Replaces a follower by a member with an empty folder, and waits until that answers a linearizable read. */
+    void replace(int member) throws IOException {
+        long id = client.status(member).getHeader().getMemberId();
+        members.get(member).destroyForcibly().onExit().join();
+        BenchFolder.end(folder.resolve("node-" + member));
+        client.leader()
+                .call(
+                        "/etcdserverpb.Cluster/MemberRemove",
+                        MemberRemoveRequest.newBuilder().setID(id).build())
+                .join();
+        client.leader()
+                .call(
+                        "/etcdserverpb.Cluster/MemberAdd",
+                        MemberAddRequest.newBuilder()
+                                .addPeerURLs(url(peerPorts.get(member)))
+                                .build())
+                .join();
+        members.set(member, launch(member, "existing"));
+        awaitReady(CATCH_UP_LIMIT);
+    }
+
+    String clientUrl(int member) {
+        return url(clientPorts.get(member));
     }
 
     EtcdClient client() {
@@ -77,7 +129,7 @@ final class EtcdCluster implements AutoCloseable {
     /** Returns the size of the largest data folder of a member. */
     long largestFolderBytes() throws IOException {
         long largest = 0;
-        for (int member = 0; member < MEMBERS; member++) {
+        for (int member = 0; member < members.size(); member++) {
             largest = Math.max(largest, BenchFolder.bytes(folder.resolve("node-" + member)));
         }
         return largest;
@@ -86,10 +138,10 @@ final class EtcdCluster implements AutoCloseable {
     /** Returns the bytes that all members have allocated on their heaps. */
     long allocatedBytes() throws IOException {
         long sum = 0;
-        for (int member = 0; member < MEMBERS; member++) {
+        for (int member = 0; member < members.size(); member++) {
             Process process = members.get(member);
             boolean java = ThreadDump.isAvailable(process.toHandle());
-            sum += java ? ServerAllocation.ofJava(process.pid()) : ServerAllocation.ofGo(url(clientPorts.get(member)));
+            sum += java ? ServerAllocation.ofJava(process.pid()) : ServerAllocation.ofGo(clientUrl(member));
         }
         return sum;
     }
@@ -102,17 +154,17 @@ final class EtcdCluster implements AutoCloseable {
         members.forEach(member -> member.onExit().join());
     }
 
-    private void awaitReady() throws IOException {
+    private void awaitReady(Duration limit) throws IOException {
         long begin = System.nanoTime();
         while (!client.isReady()) {
-            for (int member = 0; member < MEMBERS; member++) {
+            for (int member = 0; member < members.size(); member++) {
                 if (!members.get(member).isAlive()) {
                     throw new IOException("a server has ended: "
                             + MeasuredProcess.lastLines(folder.resolve("node-" + member + ".log")));
                 }
             }
-            if (System.nanoTime() - begin > LIMIT_NANOS) {
-                throw new IOException("the servers are not ready after 60 seconds");
+            if (System.nanoTime() - begin > limit.toNanos()) {
+                throw new IOException("the servers are not ready after " + limit.toSeconds() + " seconds");
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

@@ -117,6 +117,17 @@ final class KubernetesClient {
         return page(KubernetesKeys.key(from), from, PAGE_KEYS, 0);
     }
 
+    /** Reads a page while other clients change its keys, so that only their number is known. */
+    CompletableFuture<?> changingPage() {
+        int from = ThreadLocalRandom.current().nextInt(keys.count());
+        return range(RangeRequest.newBuilder()
+                        .setKey(KubernetesKeys.key(from))
+                        .setRangeEnd(KubernetesKeys.END)
+                        .setLimit(PAGE_KEYS))
+                .thenAccept(answer -> Answers.requireEqual(
+                        "the number of returned keys", answer.getKvsCount(), Math.min(PAGE_KEYS, keys.count() - from)));
+    }
+
     private CompletableFuture<RangeResponse> page(ByteString start, int from, int limit, long revision) {
         RangeRequest.Builder request = RangeRequest.newBuilder()
                 .setKey(start)

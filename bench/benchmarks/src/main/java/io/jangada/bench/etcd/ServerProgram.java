@@ -2,6 +2,7 @@ package io.jangada.bench.etcd;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -34,6 +35,23 @@ public record ServerProgram(String title, String program, String javaOptions) {
         return List.of("env", "JANGADA_JAVA_OPTS=" + javaOptions, program, QUOTA_FLAG, Long.toString(quotaBytes));
     }
 
+    /** Returns the command without any setting, not even the limit for the memory. */
+    List<String> withDefaults() {
+        return List.of("env", "-u", "JANGADA_MEMORY", "JANGADA_JAVA_OPTS=" + javaOptions, program);
+    }
+
+    /** Saves a backup with the command line of Jangada. */
+    void saveBackup(String endpoint, Path file) throws IOException, InterruptedException {
+        String jangada = Path.of(program).resolveSibling("../jangada").toString();
+        Process process = new ProcessBuilder(jangada, "snapshot", "save", file.toString(), "--endpoints", endpoint)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException("'jangada snapshot save' has failed: " + output);
+        }
+    }
+
     /** Returns the version and the flags for the report. Call this before the program is measured. */
     String settings(long quotaBytes) throws IOException, InterruptedException {
         String version = version();
@@ -42,7 +60,7 @@ public record ServerProgram(String title, String program, String javaOptions) {
     }
 
     /** Returns the first line of {@code --version}. For Jangada, this also builds the server if necessary. */
-    private String version() throws IOException, InterruptedException {
+    String version() throws IOException, InterruptedException {
         Process process;
         try {
             process = new ProcessBuilder(program, "--version")

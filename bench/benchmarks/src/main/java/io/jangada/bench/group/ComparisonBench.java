@@ -3,9 +3,11 @@ package io.jangada.bench.group;
 import io.jangada.RaftHost;
 import io.jangada.bench.etcd.EtcdRequest;
 import io.jangada.bench.etcd.EtcdServer;
+import io.jangada.bench.etcd.Footprint;
 import io.jangada.bench.etcd.KubernetesLoad;
 import io.jangada.bench.etcd.KubernetesRun;
 import io.jangada.bench.etcd.KubernetesTables;
+import io.jangada.bench.etcd.LargeStore;
 import io.jangada.bench.etcd.ServerProgram;
 import io.jangada.bench.etcd.SteadyState;
 import io.jangada.bench.measure.Medians;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Option;
         description = "Measures how fast three nodes on this machine replicate commands. Each command is durable on a"
                 + " majority of the nodes before its result counts. Needs 4 GiB of disk, or 20 GiB with --compare.")
 public final class ComparisonBench extends ReportCommand {
-    private static final int MAX_KEYS = 5_000_000;
+    private static final int MAX_KEYS = 20_000_000;
     private static final int JRAFT_THREADS_PER_GROUP = 11;
     private static final int HOST_HEAP_MEBIBYTES = 2_048;
     private static final int SERVER_HEAP_MEBIBYTES = 512;
@@ -56,10 +58,12 @@ public final class ComparisonBench extends ReportCommand {
             names = "--only",
             paramLabel = "PART",
             split = ",",
-            description = "The loads to measure (default: all except follower, remote, idle and steady)."
-                    + " For libraries: closed, and open, which includes closed. For Jangada: follower and"
-                    + " remote. With --groups: closed and idle. For servers: put, range, txn; kubernetes, which is"
-                    + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; and steady.")
+            description =
+                    "The loads to measure (default: all except follower, remote, idle, steady, footprint and large)."
+                            + " For libraries: closed, and open, which includes closed. For Jangada: follower and"
+                            + " remote. With --groups: closed and idle. For servers: put, range, txn; kubernetes, which is"
+                            + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; steady;"
+                            + " footprint; and large, which measures only Jangada.")
     private Set<Part> selected = EnumSet.noneOf(Part.class);
 
     @Option(
@@ -81,8 +85,15 @@ public final class ComparisonBench extends ReportCommand {
             names = "--keys",
             paramLabel = "N",
             defaultValue = "20000",
-            description = "Keys for the loads kubernetes and steady (default: ${DEFAULT-VALUE}).")
+            description = "Keys for the loads kubernetes, steady and large (default: ${DEFAULT-VALUE}).")
     private int keys;
+
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Members for the load large (default: ${DEFAULT-VALUE}).")
+    private int members;
 
     @Option(
             names = "--value-bytes",
@@ -138,7 +149,7 @@ public final class ComparisonBench extends ReportCommand {
         systems.addAll(servers);
         KubernetesRun kubernetes = kubernetes();
         List<ServerProgram> programs = programs(kubernetes);
-        if (systems.isEmpty() && programs.isEmpty() && !measuresRoutes()) {
+        if (systems.isEmpty() && programs.isEmpty() && !measuresRoutes() && !measuresSizes()) {
             throw invalid("--only has only loads for servers; add --compare etcd");
         }
         if (!servers.isEmpty()) {
@@ -165,6 +176,7 @@ public final class ComparisonBench extends ReportCommand {
         }
         List<Table> tables = new ArrayList<>(systems.isEmpty() ? List.of() : comparison.tables());
         tables.addAll(results.tables());
+        tables.addAll(measureSizes());
         tables.addAll(measureRoutes());
         String method = "The systems have three nodes and take turns. Libraries warm up for " + warmUp + " s.";
         return new Report("Comparison", facts(method), tables, comparison.charts());
@@ -227,6 +239,25 @@ public final class ComparisonBench extends ReportCommand {
                         + " allows " + limit + " for all programs. Use fewer groups, or raise kernel.pid_max");
             }
         }
+    }
+
+    private boolean measuresSizes() {
+        return selected.contains(Part.FOOTPRINT) || selected.contains(Part.LARGE);
+    }
+
+    private List<Table> measureSizes() throws InterruptedException {
+        List<Table> tables = new ArrayList<>();
+        if (selected.contains(Part.FOOTPRINT)) {
+            List<ServerProgram> servers = names.contains(ServerProgram.ETCD)
+                    ? List.of(jangada(0), ServerProgram.etcd())
+                    : List.of(jangada(0));
+            tables.addAll(repeat("the footprint", () -> Footprint.USUAL.run(servers, folder())));
+        }
+        if (selected.contains(Part.LARGE)) {
+            LargeStore.Size size = new LargeStore.Size(positive("--members", members), keys, valueBytes, seconds());
+            tables.addAll(repeat("the large store", () -> LargeStore.run(jangada(keys), size, folder())));
+        }
+        return tables;
     }
 
     private boolean measuresRoutes() {

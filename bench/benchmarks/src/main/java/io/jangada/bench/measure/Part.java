@@ -24,7 +24,9 @@ public enum Part {
     FIRST_PAGE,
     LEASE,
     SMALL_PUT,
-    STEADY;
+    STEADY,
+    FOOTPRINT,
+    LARGE;
 
     /** Returns the name on the command line. */
     @Override

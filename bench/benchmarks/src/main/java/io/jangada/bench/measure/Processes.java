@@ -25,6 +25,11 @@ public record Processes(List<ProcessHandle> handles) {
         return sum("status", "VmHWM:") >> 10;
     }
 
+    /** Returns the sum of the resident memory of each process, in MiB; 0 if the system does not report it. */
+    public long residentMebibytes() throws IOException {
+        return sum("status", "VmRSS:") >> 10;
+    }
+
     /** Returns the bytes that the processes have written to disks; 0 if the system does not report them. */
     public long writtenBytes() throws IOException {
         return sum("io", "write_bytes:") - sum("io", "cancelled_write_bytes:");
