@@ -14,6 +14,7 @@ import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.disk.ForwardingDisk;
 import io.jangada.storage.disk.ForwardingFile;
 import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.file.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -74,12 +75,7 @@ class SparseSegmentsTest {
             log.writeCheckpoint(20);
             log.sync();
             disk.usableBytes = 0;
-            for (int term = 2; term < 1_000; term++) {
-                write(
-                        log,
-                        new WriteBatch(
-                                ++sequence, new HardState(term, NodeId.of(1)), null, WriteBatch.KEEP_ALL, List.of()));
-            }
+            voteOften(log);
         }
     }
 
@@ -99,19 +95,45 @@ class SparseSegmentsTest {
     @Test
     void aSharedLogCopiesNothingIntoHolesOfAFullDisk() throws IOException {
         try (SharedLog shared = SharedLog.open(disk, OWNER, OPTIONS)) {
-            Storage quiet = shared.open(new GroupId(1), new MemoryDisk());
-            Storage busy = shared.open(new GroupId(2), new MemoryDisk());
-            for (int round = 0; round < 10; round++) {
-                append(busy, 10 * round + 1, 10 * round + 10, LARGE);
-                append(quiet, round + 1, round + 1, 2 * LARGE);
-            }
-            write(busy, new WriteBatch(++sequence, null, new LogBase(100, 1, false), WriteBatch.KEEP_ALL, List.of()));
-            disk.usableBytes = 0;
-            for (int second = 0; second < 50; second++) {
-                shared.reclaim(second * 1_000_000_000L);
-            }
-            disk.usableBytes = 1L << 40;
+            Storage quiet = leaveFewEntriesInEachSegment(shared);
+            reclaim(shared, 0);
             append(quiet, 11, 11, 1);
+        }
+    }
+
+    @Test
+    void aSharedLogFreesSpaceBelowItsReserve() throws IOException {
+        try (SharedLog shared = SharedLog.open(disk, OWNER, OPTIONS)) {
+            leaveFewEntriesInEachSegment(shared);
+            reclaim(shared, 2L * SEGMENT_BYTES - 1);
+            assertThat(disk.list()).doesNotContain(FileNames.segment(2));
+        }
+    }
+
+    /** Returns the group that has these entries. */
+    private Storage leaveFewEntriesInEachSegment(SharedLog shared) throws IOException {
+        Storage quiet = shared.open(new GroupId(1), new MemoryDisk());
+        Storage busy = shared.open(new GroupId(2), new MemoryDisk());
+        for (int round = 0; round < 10; round++) {
+            append(busy, 10 * round + 1, 10 * round + 10, LARGE);
+            append(quiet, round + 1, round + 1, 2 * LARGE);
+        }
+        write(busy, new WriteBatch(++sequence, null, new LogBase(100, 1, false), WriteBatch.KEEP_ALL, List.of()));
+        return quiet;
+    }
+
+    private void reclaim(SharedLog shared, long usableBytes) {
+        disk.usableBytes = usableBytes;
+        for (int second = 0; second < 50; second++) {
+            shared.reclaim(second * 1_000_000_000L);
+        }
+        disk.usableBytes = 1L << 40;
+    }
+
+    private void voteOften(Storage log) throws IOException {
+        for (int term = 2; term < 1_000; term++) {
+            HardState vote = new HardState(term, NodeId.of(1));
+            write(log, new WriteBatch(++sequence, vote, null, WriteBatch.KEEP_ALL, List.of()));
         }
     }
 

@@ -82,11 +82,11 @@ public final class SegmentWriter implements Closeable {
 
     /** Returns whether the disk has space for this number of bytes, in this segment or in the next one. */
     public boolean hasSpaceFor(long bytes) {
-        if (filledTo
-                < Math.min(buffer.end() + bytes + Mark.ROOM, segment.header().capacity())) {
-            return disk.usableBytes() > 2L * allocator.segmentBytes();
-        }
-        return hasRoomFor(bytes) || allocator.canCreate();
+        long to = Math.min(buffer.end() + bytes + Mark.ROOM, segment.header().capacity());
+        // Holes need only a small margin: below its reserve, a shared log must copy records to free space.
+        long holeBytes = filledTo < to ? to - filledTo + allocator.segmentBytes() / 8 : 0;
+        return (holeBytes == 0 || disk.usableBytes() > holeBytes)
+                && (hasRoomFor(bytes) || allocator.canCreate(holeBytes));
     }
 
     /** Returns the memory to append to, with room for this number of bytes and a mark. May write earlier records. */

@@ -78,9 +78,9 @@ public final class SegmentAllocator implements Closeable {
         }
     }
 
-    /** Returns whether a filled file or the disk space for the next segment exists. */
-    public boolean canCreate() {
-        return (prepared == null ? !spares.isEmpty() : !sparse) || disk.usableBytes() > segmentBytes;
+    /** Returns whether a filled file exists, or the disk space for the next segment and these other bytes. */
+    public boolean canCreate(long otherBytes) {
+        return (prepared == null ? !spares.isEmpty() : !sparse) || disk.usableBytes() - otherBytes > segmentBytes;
     }
 
     private void start(int bytes, boolean withHoles) throws IOException {
