@@ -110,6 +110,47 @@ class SparseSegmentsTest {
         }
     }
 
+    @Test
+    void aRestartedSharedLogCopiesNothingIntoHolesOfAFullDisk() throws IOException {
+        try (SharedLog shared = SharedLog.open(disk, OWNER, OPTIONS)) {
+            leaveFewEntriesInEachSegment(shared);
+        }
+        try (SharedLog shared = SharedLog.open(disk, OWNER, OPTIONS)) {
+            Storage quiet = shared.open(new GroupId(1), new MemoryDisk());
+            quiet.writeCheckpoint(10);
+            quiet.sync();
+            reclaim(shared, 0);
+            append(quiet, 11, 11, 1);
+        }
+    }
+
+    @Test
+    void aRestartedLogStoresVotesOnAFullDisk() throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            append(log, 1, 20, LARGE);
+        }
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            append(log, 21, 300, 16 << 10);
+            disk.usableBytes = 0;
+            voteOften(log);
+        }
+    }
+
+    @Test
+    void aSparseSegmentThatRecoveryEndsIsNotReused() throws IOException {
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            append(log, 1, 20, LARGE);
+        }
+        try (DiskFile file = disk.open(FileNames.segment(2))) {
+            // Damages the last write and removes its mark.
+            file.write(ByteBuffer.allocate(LARGE).put(0, (byte) 1), 9L * LARGE / 2);
+        }
+        try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
+            write(log, new WriteBatch(++sequence, null, new LogBase(30, 1, true), WriteBatch.KEEP_ALL, List.of()));
+            assertThat(disk.list()).doesNotContain(FileNames.segment(2), FileNames.spare(2));
+        }
+    }
+
     /** Returns the group that has these entries. */
     private Storage leaveFewEntriesInEachSegment(SharedLog shared) throws IOException {
         Storage quiet = shared.open(new GroupId(1), new MemoryDisk());

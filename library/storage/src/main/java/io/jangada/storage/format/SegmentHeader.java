@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstSequence the sequence number of the first record
  * @param before the log before the first record
  * @param promised what the node may have acknowledged beyond that log
- * @param flags {@link #RECOVERED}, {@link #SALVAGE}
+ * @param flags {@link #RECOVERED}, {@link #SALVAGE}, {@link #SPARSE}
  */
 public record SegmentHeader(
         FolderOwner owner,
@@ -44,6 +44,8 @@ public record SegmentHeader(
     public static final int RECOVERED = 1;
     /** Intact entries after a gap in the log exist before the first record. */
     public static final int SALVAGE = 2;
+    /** The file was created without disk space for its records. Older releases ignore this flag. */
+    public static final int SPARSE = 4;
 
     private static final long MAGIC = 0x4a414e47414c4f47L; // "JANGALOG"
     private static final int CHECKSUM_BYTES = 4;
@@ -57,6 +59,15 @@ public record SegmentHeader(
 
     public boolean hasSalvage() {
         return (flags & SALVAGE) != 0;
+    }
+
+    public boolean isSparse() {
+        return (flags & SPARSE) != 0;
+    }
+
+    /** Returns a copy with the flag {@link #SPARSE}. */
+    public SegmentHeader asSparse() {
+        return new SegmentHeader(owner, number, segmentId, capacity, firstSequence, before, promised, flags | SPARSE);
     }
 
     /** Writes {@link #BYTES} bytes to the start of the target. */

@@ -54,7 +54,10 @@ public final class SegmentWriter implements Closeable {
         this.afterWrite = afterWrite;
         this.segment = segment;
         this.durable = end;
-        this.filledTo = segment.header().capacity();
+        // The zeros must not replace the mark after the last record.
+        this.filledTo = segment.header().isSparse()
+                ? Blocks.roundUp(end) + Blocks.BYTES
+                : segment.header().capacity();
         this.largeBytes = Math.min(LARGE_WRITE_BYTES, allocator.segmentBytes() / 8);
         this.buffer = new SegmentBuffer(disk, files.bufferBytes());
         buffer.resume(segment.file(), end);
@@ -170,7 +173,7 @@ public final class SegmentWriter implements Closeable {
         }
         remover.add(complete.header().number());
         durable = SegmentHeader.FIRST_RECORD_AT + (long) firstRecords.remaining();
-        filledTo = next.sparse() ? Blocks.roundUp(durable) : header.capacity();
+        filledTo = next.header().isSparse() ? Blocks.roundUp(durable) : header.capacity();
         if (firstRecords.hasRemaining()) {
             buffer.resume(next.file(), durable);
         } else {

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -206,6 +207,11 @@ public final class Recovery {
         List<SegmentFile> used = scan.segments();
         allocator.neverReuse(scan.unreadable());
         for (SegmentFile segment : used) {
+            SegmentHeader header = segment.header();
+            if (header != null && header.isSparse()) {
+                // A crash can leave holes, but a spare segment must have its disk space.
+                allocator.neverReuse(Set.of(segment.number()));
+            }
             if (segment.needsRepair()) {
                 LOG.warn(inGroup("{} in {}: repairing a damaged copy of the header"), segment.name(), disk.location());
                 segment.repair(disk);
@@ -231,7 +237,7 @@ public final class Recovery {
     }
 
     private OpenSegment continueInLastSegment(RecoveryScan<?> scan, @Nullable Mark mark) throws IOException {
-        return new OpenSegment(requireNonNull(lastOf(scan).header()), makeDurable(scan, mark), false);
+        return new OpenSegment(requireNonNull(lastOf(scan).header()), makeDurable(scan, mark));
     }
 
     private SegmentHeader nextHeader(

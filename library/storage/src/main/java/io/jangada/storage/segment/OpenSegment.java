@@ -4,12 +4,8 @@ import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.file.FileNames;
 import io.jangada.storage.format.SegmentHeader;
 
-/**
- * The segment to which the log is written, with its open file.
- *
- * @param sparse whether the file was created without disk space for its records
- */
-public record OpenSegment(SegmentHeader header, DiskFile file, boolean sparse) {
+/** The segment to which the log is written, with its open file. */
+public record OpenSegment(SegmentHeader header, DiskFile file) {
 
     String name() {
         return FileNames.segment(header.number());

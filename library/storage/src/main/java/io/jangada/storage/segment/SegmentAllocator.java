@@ -55,7 +55,7 @@ public final class SegmentAllocator implements Closeable {
         return segmentBytes;
     }
 
-    /** Excludes these segments from reuse, because they have unreadable blocks. */
+    /** Excludes these segments from reuse, because they have unreadable blocks or may have holes. */
     public void neverReuse(Set<Long> numbers) {
         spares.neverReuse(numbers);
     }
@@ -157,13 +157,13 @@ public final class SegmentAllocator implements Closeable {
             if (header.capacity() > segmentBytes) {
                 zero(file, Blocks.startOf(segmentBytes), header.capacity());
             }
-            SegmentFile.writeHeader(disk, file, header);
+            OpenSegment segment = new OpenSegment(sparse ? header.asSparse() : header, file);
+            SegmentFile.writeHeader(disk, file, segment.header());
             if (records.hasRemaining()) {
                 ByteBuffer blocks = disk.allocate((int) Blocks.roundUp(records.remaining()));
                 file.write(blocks.put(records.duplicate()).clear(), SegmentHeader.FIRST_RECORD_AT);
             }
             file.force(true);
-            OpenSegment segment = new OpenSegment(header, file, sparse);
             disk.rename(FileNames.NEXT_SEGMENT, segment.name());
             disk.sync();
             return segment;
