@@ -151,6 +151,18 @@ class SparseSegmentsTest {
         }
     }
 
+    /** The next write would repair such a table, so only a crash before that write loses it. */
+    @Test
+    void zerosDoNotReplaceTheFirstTableOfASegment() throws IOException {
+        try (SharedLog shared = SharedLog.open(disk, OWNER, OPTIONS)) {
+            append(shared.open(new GroupId(1), new MemoryDisk()), 1, 15, LARGE);
+            disk.protectsData = true;
+            for (int group = 2; !disk.list().contains(FileNames.segment(2)); group++) {
+                shared.open(new GroupId(group), new MemoryDisk());
+            }
+        }
+    }
+
     /** Returns the group that has these entries. */
     private Storage leaveFewEntriesInEachSegment(SharedLog shared) throws IOException {
         Storage quiet = shared.open(new GroupId(1), new MemoryDisk());
@@ -199,9 +211,13 @@ class SparseSegmentsTest {
 
     /** A disk on which a block takes space from its first write. Without usable bytes, that write fails. */
     private static final class BlockDisk extends ForwardingDisk {
+        private static final ByteBuffer ZEROS = ByteBuffer.allocate(4096);
+
         private final Map<String, BitSet> blocks = new HashMap<>();
         long usableBytes = 1L << 40;
         long writtenBytes;
+        /** If true, a write must not start with a block of zeros where the file has data. */
+        boolean protectsData;
 
         BlockDisk() {
             super(new MemoryDisk());
@@ -247,6 +263,11 @@ class SparseSegmentsTest {
                     int end = (int) ((position + source.remaining() + 4095) / 4096);
                     if (usableBytes == 0 && allocated.nextClearBit(first) < end) {
                         throw new IOException("No space left on device");
+                    }
+                    if (protectsData && ZEROS.equals(source.slice(source.position(), 4096))) {
+                        ByteBuffer old = ByteBuffer.allocate(4096);
+                        read(old, position);
+                        assertThat(old.clear()).as("the block at %d", position).isEqualTo(ZEROS);
                     }
                     allocated.set(first, end);
                     writtenBytes += source.remaining();

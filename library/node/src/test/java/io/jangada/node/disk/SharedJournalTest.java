@@ -29,8 +29,11 @@ class SharedJournalTest implements Clock {
     }
 
     private Journal started(String name) {
-        Journal journal =
-                new Journal(new RecordingLog(name, calls), new Inbox<>(16, null), new Meters(this, null), this);
+        return started(name, new Inbox<>(16, null));
+    }
+
+    private Journal started(String name, Inbox<?> inbox) {
+        Journal journal = new Journal(new RecordingLog(name, calls), inbox, new Meters(this, null), this);
         journal.joinIfShared(shared);
         requireNonNull(journal.sharedRunner()).start();
         return journal;
@@ -49,6 +52,15 @@ class SharedJournalTest implements Clock {
         requireNonNull(stopped.sharedRunner()).stop();
         shared.runOnce(nowNanos);
         assertThat(calls).containsExactly("write a", "write b", "sync a", "sync b");
+    }
+
+    @Test
+    void aLoopLearnsOfItsWriteAfterTheSync() {
+        Inbox<?> inbox = new Inbox<>(16, null);
+        inbox.onWork(() -> calls.add("wake the loop"));
+        started("a", inbox).submit(batch(), outbox);
+        shared.runOnce(nowNanos);
+        assertThat(calls).startsWith("write a", "sync a", "wake the loop");
     }
 
     @Test

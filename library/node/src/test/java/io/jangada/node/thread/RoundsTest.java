@@ -63,6 +63,17 @@ class RoundsTest {
     }
 
     @Test
+    void aHandOverWakesTheRoundsOfEachMember() {
+        Outbox outbox = new Outbox();
+        for (Rounds owner : List.of(loops, logs)) {
+            owner.onWork(() -> calls.add(owner.roleName()));
+            outbox.wake(owner.add(new Sender("a"), null, () -> 0, Rounds.Placement.IN_ROUNDS));
+        }
+        outbox.handOver();
+        assertThat(calls).containsExactly("loop", "journal");
+    }
+
+    @Test
     void aSecondHandOverDoesNotOvertakeTheFirst() {
         Outbox outbox = new Outbox();
         outbox.send(() -> {
