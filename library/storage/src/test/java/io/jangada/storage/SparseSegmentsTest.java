@@ -1,6 +1,7 @@
 package io.jangada.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
@@ -10,18 +11,23 @@ import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import io.jangada.storage.disk.ForwardingDisk;
 import io.jangada.storage.disk.ForwardingFile;
 import io.jangada.storage.disk.MemoryDisk;
+import io.jangada.storage.disk.RealDisk;
 import io.jangada.storage.file.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A growing log fills its segments with zeros only where that pays, and stays writable on a full disk. */
 class SparseSegmentsTest {
@@ -46,6 +52,26 @@ class SparseSegmentsTest {
         }
         try (SegmentedLog log = SegmentedLog.open(disk, OWNER, OPTIONS)) {
             assertThat(log.recovered().lastIndex()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void aFailedWriteNamesTheSegment(@TempDir Path folder) throws IOException {
+        Disk real = RealDisk.open(folder);
+        List<DiskFile> opened = new ArrayList<>();
+        Disk recording = new ForwardingDisk(real) {
+            @Override
+            public DiskFile openForBlocks(String name) throws IOException {
+                opened.add(real.openForBlocks(name));
+                return opened.get(opened.size() - 1);
+            }
+        };
+        try (SegmentedLog log = SegmentedLog.open(recording, OWNER, OPTIONS)) {
+            append(log, 1, 20, LARGE);
+            for (DiskFile file : opened) {
+                file.close();
+            }
+            assertThatThrownBy(() -> append(log, 21, 21, LARGE)).hasMessageContaining("0000000000000002.log");
         }
     }
 

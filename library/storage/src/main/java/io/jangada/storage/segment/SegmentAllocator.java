@@ -166,7 +166,9 @@ public final class SegmentAllocator implements Closeable {
             file.force(true);
             disk.rename(FileNames.NEXT_SEGMENT, segment.name());
             disk.sync();
-            return segment;
+            // An open file keeps its old name in errors.
+            file.close();
+            return new OpenSegment(segment.header(), disk.openForBlocks(segment.name()));
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
