@@ -58,12 +58,11 @@ public final class ComparisonBench extends ReportCommand {
             names = "--only",
             paramLabel = "PART",
             split = ",",
-            description =
-                    "The loads to measure (default: all except follower, remote, idle, steady, footprint and large)."
-                            + " For libraries: closed, and open, which includes closed. For Jangada: follower and"
-                            + " remote. With --groups: closed and idle. For servers: put, range, txn; kubernetes, which is"
-                            + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; steady;"
-                            + " footprint; and large, which measures only Jangada.")
+            description = "The loads to measure (default: all except follower, remote, idle, steady, footprint and"
+                    + " large). For libraries: closed, and open, which includes closed. For Jangada: follower and"
+                    + " remote. With --groups: closed and idle. For servers: put, range, txn; kubernetes, which is"
+                    + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; steady;"
+                    + " footprint; and large, which measures only Jangada.")
     private Set<Part> selected = EnumSet.noneOf(Part.class);
 
     @Option(
