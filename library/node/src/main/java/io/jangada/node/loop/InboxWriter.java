@@ -116,10 +116,11 @@ public final class InboxWriter<R> {
         RaftException overload = null;
         long bytes = 0;
         for (byte[] command : all) {
-            RaftException why = overload != null ? overload : rejection(command, batch.size(), bytes);
+            boolean fits = command.length <= config.raft().limits().maxCommandBytes();
+            RaftException why = overload != null && fits ? overload : rejection(command, batch.size(), bytes);
             if (why != null) {
                 // An overload ends the batch, because a later command must not overtake one that is retried.
-                overload = why instanceof OverloadedException ? why : null;
+                overload = why instanceof OverloadedException ? why : overload;
                 futures.add(failed(why));
             } else {
                 Request.Propose<R> next = proposal(command.clone(), null, config.requestTimeout(), nowNanos);

@@ -2,6 +2,7 @@ package io.jangada.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.error.CommandTooLargeException;
 import io.jangada.api.error.NodeClosedException;
 import io.jangada.api.error.OverloadedException;
 import io.jangada.core.config.Limits;
@@ -74,6 +75,17 @@ class CommandAdmissionTest {
     void theLimitForCommandsIsLowerDuringAnOverload() throws Exception {
         overloadAndDrain();
         assertThat(accepted(new byte[1], LONG)).isEqualTo(CommandAdmission.COMMANDS_IN_OVERLOAD);
+    }
+
+    @Test
+    void anOverloadDoesNotHideThatACommandOfABatchIsTooLarge() throws Exception {
+        accepted(mebibyte, LONG);
+        List<? extends CompletableFuture<?>> results =
+                node.proposeAll(List.of(new byte[1], new byte[16 << 20], new byte[1]));
+        assertThat(results)
+                .<Throwable>map(Outcome::failureOf)
+                .hasExactlyElementsOfTypes(
+                        OverloadedException.class, CommandTooLargeException.class, OverloadedException.class);
     }
 
     @Test
