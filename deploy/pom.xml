@@ -19,6 +19,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jangada.archives.skip>false</jangada.archives.skip>
+    <!-- The JDK whose Java one archive includes. -->
+    <jangada.runtime>${java.home}</jangada.runtime>
     <!-- Debian requires this field. The profile `release` rejects the placeholder. -->
     <jangada.maintainer>Local build &lt;unset@jangada.invalid&gt;</jangada.maintainer>
   </properties>
@@ -60,7 +62,7 @@
                     <argument>${project.basedir}/build</argument>
                     <argument>${project.version}</argument>
                     <argument>${project.build.outputTimestamp}</argument>
-                    <argument>${java.home}</argument>
+                    <argument>${jangada.runtime}</argument>
                     <argument>${jangada.maintainer}</argument>
                   </arguments>
                 </configuration>

@@ -6,9 +6,9 @@ fail() {
   exit 2
 }
 
-# Sets 'java', 'java_release' and the first 'options'. The argument is the folder of an included runtime, if any.
+# Sets 'java', 'java_release', 'java_version' and the first 'options'. The argument is the folder of an included Java.
 find_java() {
-  local home version
+  local home
   if [ -x "${1:-}/bin/java" ] && [ -n "${1:-}" ]; then
     java=$1/bin/java
   elif [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
@@ -19,11 +19,12 @@ find_java() {
   home=$(cd -P "$(dirname "$(readlink -f "$java" 2>/dev/null || printf '%s' "$java")")/.." && pwd)
   # The file 'release' saves a start of Java. It is missing if 'java' only starts the real program, as on macOS.
   java_release=$(cat "$home/release" 2>/dev/null || "$java" -version 2>&1) || fail "Cannot run $java: $java_release"
-  [[ $java_release =~ (JAVA_VERSION=|version\ )\"([0-9]+) ]] && version=${BASH_REMATCH[2]} || version=0
-  [ "$version" -ge 17 ] || fail "$java is Java $version, but Jangada needs 17 or newer. Set JAVA_HOME to such a Java."
+  [[ $java_release =~ (JAVA_VERSION=|version\ )\"([0-9]+) ]] && java_version=${BASH_REMATCH[2]} || java_version=0
+  [ "$java_version" -ge 17 ] ||
+    fail "$java is Java $java_version, but Jangada needs 17 or newer. Set JAVA_HOME to such a Java."
   options=()
-  [ "$version" -lt 22 ] || options+=(--enable-native-access=ALL-UNNAMED)
-  [ "$version" -lt 24 ] || options+=(--sun-misc-unsafe-memory-access=allow)
+  [ "$java_version" -lt 22 ] || options+=(--enable-native-access=ALL-UNNAMED)
+  [ "$java_version" -lt 24 ] || options+=(--sun-misc-unsafe-memory-access=allow)
 }
 
 # Without a locale, as in most containers, Java uses ASCII and would damage arguments, paths and output.

@@ -29,8 +29,11 @@ final class JavaCommand {
         if (Runtime.version().feature() >= 24) {
             command.add("--sun-misc-unsafe-memory-access=allow");
         }
-        command.addAll(archiveOptions(System.getProperty("jangada.server.archive", "")));
         String own = System.getenv("JANGADA_JAVA_OPTS");
+        // Java rejects an ahead-of-time cache together with another choice of the user.
+        if (own == null || !own.matches("(?s).*(-Xshare|-XX:(AOT|Shared|ArchiveClasses|DumpLoaded)).*")) {
+            command.addAll(archiveOptions(System.getProperty("jangada.server.archive", "")));
+        }
         // Long pauses would cause elections. Java rejects two collectors, so the user's choice replaces it.
         if (own == null || !own.matches("(?s).*-XX:\\+Use(Serial|G1|Parallel|Z|Shenandoah|Epsilon)GC.*")) {
             command.addAll(List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
@@ -45,8 +48,11 @@ final class JavaCommand {
 
     /** Returns the options for the class archive of the start script, if it exists. */
     static List<String> archiveOptions(String archive) {
-        return new File(archive).length() == 0
-                ? List.of()
+        if (new File(archive).length() == 0) {
+            return List.of();
+        }
+        return archive.endsWith(".aot")
+                ? List.of("-XX:AOTCache=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off")
                 : List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds*=off");
     }
 

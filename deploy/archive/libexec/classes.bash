@@ -1,0 +1,71 @@
+# The class archive, from which a server starts faster. The launcher includes this file after java.bash.
+# shellcheck shell=bash disable=SC2154
+
+# Sets 'archive', and the 'archive_options' with which a server uses it. It is valid for one Java and one build.
+find_archive() {
+  if ((java_version >= 25)); then
+    # An ahead-of-time cache also has linked classes and profiles. It stays valid if the whole installation moves.
+    archive=$(cksum <<<"$java_release")
+    archive=${server_jar%/*}/classes-${archive%% *}.aot
+    write_archive=-XX:AOTCacheOutput read_archive=-XX:AOTCache require_archive=-XX:AOTMode=on
+  else
+    archive=$(printf '%s\n' "$server_jar" "$java_release" | cksum)
+    archive=${server_jar%/*}/classes-${archive%% *}.jsa
+    write_archive=-XX:ArchiveClassesAtExit read_archive=-XX:SharedArchiveFile require_archive=-Xshare:on
+  fi
+  archive_options=()
+  # Java rejects an ahead-of-time cache together with another choice of the user.
+  if has_archive && ! [[ $chosen =~ -Xshare|-XX:(AOT|Shared|ArchiveClasses|DumpLoaded) ]]; then
+    # If the archive does not fit, for example because of other options, Java starts without it and without a warning.
+    archive_options=("$read_archive=$archive" '-Xlog:cds*=off')
+    ((java_version < 25)) || archive_options+=('-Xlog:aot*=off')
+  fi
+}
+
+# In an unpacked installation, all files have the same time.
+has_archive() { [ -s "$archive" ] && ! [ "$server_jar" -nt "$archive" ]; }
+
+# Returns whether a server can start from this archive. Java can crash if it is incomplete.
+archive_fits() {
+  [ -s "$1" ] && "$java" ${options[@]+"${options[@]}"} -Xmx512m -XX:+UseG1GC "$require_archive" "$read_archive=$1" \
+    -cp "$server_jar" io.jangada.server.command.ServerMain --version >/dev/null 2>&1
+}
+
+# Runs a server briefly, and stores the classes that it has loaded.
+make_archive() {
+  local work
+  work=$(mktemp -d "$archive.XXXXXX") || return 0
+  if (
+    cd "$work"
+    # Only the optimizing compiler causes profiles, and only an ahead-of-time cache stores them.
+    ((java_version >= 25)) || options+=(-XX:TieredStopAtLevel=1)
+    "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC "$write_archive=new" -cp "$server_jar" \
+      io.jangada.server.command.TrainingRun data
+  ) >"$archive.log" 2>&1 </dev/null && archive_fits "$work/new"; then
+    chmod a+r "$work/new"
+    mv -f "$work/new" "$archive"
+  fi
+  rm -rf "$work"
+}
+
+class_archive() {
+  if [ $# -gt 0 ]; then
+    printf '%s\n' 'Usage: jangada class-archive' \
+      'Creates the archive of classes from which servers start faster, and prints its path.'
+    [ "$1" = --help ] || [ "$1" = -h ] || fail "class-archive takes no arguments, but got '$1'."
+    return
+  fi
+  unset NOTIFY_SOCKET JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  if [ -w "${archive%/*}" ] && command -v flock >/dev/null; then
+    exec 8>"$archive.lock"
+    flock 8
+  fi
+  # The jars of another version can be older than the archive.
+  if ! { has_archive && archive_fits "$archive"; }; then
+    [ -w "${archive%/*}" ] || fail "Cannot create the class archive: ${archive%/*} is read-only. Run this as its owner."
+    rm -f "$archive"
+    make_archive
+  fi
+  [ -s "$archive" ] || fail "Cannot create the class archive $archive. The reason is in $archive.log."
+  printf '%s\n' "$archive"
+}
