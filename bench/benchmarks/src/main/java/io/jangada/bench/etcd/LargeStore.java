@@ -127,7 +127,7 @@ public final class LargeStore {
             resident = Math.max(resident, new Processes(List.of(member)).residentMebibytes());
         }
         row.addAll(List.of(
-                client.status(client.leaderIndex()).getRaftTerm() - term,
+                (int) (client.status(client.leaderIndex()).getRaftTerm() - term),
                 resident,
                 cluster.largestFolderBytes() / MEBIBYTE));
         rows.add(row);
