@@ -44,8 +44,10 @@ public final class ReadOnlyDisk extends ForwardingDisk {
     }
 
     @Override
-    public void rename(String from, String to) {
-        // ignored
+    public void rename(String from, String to) throws IOException {
+        if (created.contains(from) && !list().contains(to)) {
+            created.add(to);
+        }
     }
 
     @Override
