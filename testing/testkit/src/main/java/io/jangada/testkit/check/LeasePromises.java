@@ -37,7 +37,8 @@ public final class LeasePromises {
     /** Records that a message leaves its sender at this time. */
     public void sent(Message message, long nowNanos) {
         if (message instanceof HeartbeatRequest request) {
-            sentAtNanos.put(new Round(request.from(), request.term(), request.round()), nowNanos);
+            // The lease begins before the first message of the round. A pause can delay the others.
+            sentAtNanos.putIfAbsent(new Round(request.from(), request.term(), request.round()), nowNanos);
         } else if (message instanceof HeartbeatResponse response) {
             Long sent = sentAtNanos.get(new Round(response.to(), response.term(), response.round()));
             if (sent != null) {

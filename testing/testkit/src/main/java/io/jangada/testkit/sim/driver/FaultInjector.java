@@ -121,7 +121,8 @@ public final class FaultInjector {
         target = node;
         do {
             strike(chance.pick(faults));
-        } while (chance.chance(repeatProbability));
+            // A fault can pause a turn, and the healing can happen during that pause.
+        } while (!stopped && chance.chance(repeatProbability));
         target = null;
     }
 

@@ -6,6 +6,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.message.CommitNotice;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageText;
+import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SharedTransport;
@@ -365,6 +366,12 @@ public final class SimNetwork {
         });
     }
 
+    /** A witness may replace a member whose version is unknown. That member need not read the later snapshots. */
+    private static boolean isReplacedIn(Message message) {
+        return message instanceof SnapshotRequest piece
+                && piece.snapshot().membership().membership().promotions().containsValue(message.to());
+    }
+
     /** Returns whether the message has reached a receiver. */
     private boolean arrive(GroupId group, Message message, Link link) {
         MessageReceiver receiver = receiverOf(message.to(), group);
@@ -381,7 +388,7 @@ public final class SimNetwork {
                                     + MessageText.of(ObservedGroups.contentOf(message)));
         }
         AnnouncedVersion version = world.roster().versionOf(message.to());
-        if (isChecked(group) && !version.reads(message)) {
+        if (isChecked(group) && !version.reads(message) && !isReplacedIn(message)) {
             world.checks()
                     .report(new SafetyViolation(
                             "Compatibility",
