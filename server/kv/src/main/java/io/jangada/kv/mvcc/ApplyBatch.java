@@ -34,6 +34,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that are applied but not yet written to the engine. Each command sees the changes of those before it;
@@ -44,13 +46,19 @@ public final class ApplyBatch implements AutoCloseable {
     private final Draft draft;
     private final Overlay overlay;
     private final Map<Long, Lease> leases = new LinkedHashMap<>();
+    private final LongFunction<@Nullable Lease> knownLeases;
     private Meta meta;
     private AuthState auth;
     private List<Alarm> alarms;
     private boolean postponesLeases;
 
-    /** Creates an empty batch on top of the current view, which is closed with the batch. */
-    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms) {
+    /**
+     * Creates an empty batch on top of the current view, which is closed with the batch.
+     *
+     * @param knownLeases returns a lease of that view, or null
+     */
+    public ApplyBatch(View state, AuthState auth, List<Alarm> alarms, LongFunction<@Nullable Lease> knownLeases) {
+        this.knownLeases = knownLeases;
         this.state = state;
         this.draft = new Draft(state);
         this.overlay = new Overlay(state.records());
@@ -112,8 +120,7 @@ public final class ApplyBatch implements AutoCloseable {
 
     private KvResponse execute(long index, KvRequest request) {
         if (request instanceof PutRequest put) {
-            KvException.throwIf(
-                    put.lease() == 0 || LeaseTable.contains(overlay, put.lease()) ? null : KvError.LEASE_NOT_FOUND);
+            KvException.throwIf(put.lease() == 0 || lease(put.lease()) != null ? null : KvError.LEASE_NOT_FOUND);
             return change(changes -> changes.put(put));
         }
         if (request instanceof DeleteRangeRequest delete) {
@@ -159,7 +166,7 @@ public final class ApplyBatch implements AutoCloseable {
 
     private KvResponse transact(TxnRequest request) {
         Transaction transaction = Transaction.choose(draft, request, unused -> {});
-        KvException.throwIf(transaction.check(draft, meta, lease -> LeaseTable.contains(overlay, lease)));
+        KvException.throwIf(transaction.check(draft, meta, id -> lease(id) != null));
         Runnable revert = request.hasOperation(Transaction::needsExistingKey) ? draft.savepoint() : () -> {};
         try {
             return change(transaction::carryOut);
@@ -171,11 +178,20 @@ public final class ApplyBatch implements AutoCloseable {
         }
     }
 
+    /** Returns a lease after the commands so far, or null. */
+    private @Nullable Lease lease(long id) {
+        Lease changed = leases.get(id);
+        if (changed == null) {
+            return knownLeases.apply(id);
+        }
+        return changed.renewedAt() == 0 ? null : changed;
+    }
+
     private KvResponse renew(LeaseRenewRequest request, long index) {
         postponesLeases |= request.equals(LeaseRenewRequest.WAITING);
         List<Long> ttl = new ArrayList<>(request.ids().size());
         for (long id : request.ids()) {
-            Lease lease = LeaseTable.get(overlay, id);
+            Lease lease = lease(id);
             if (lease != null) {
                 Lease renewed = new Lease(id, lease.ttlSeconds(), index);
                 LeaseTable.put(overlay, renewed);
@@ -187,7 +203,7 @@ public final class ApplyBatch implements AutoCloseable {
     }
 
     private KvResponse revoke(LeaseRevokeRequest request) {
-        Lease lease = LeaseTable.get(overlay, request.id());
+        Lease lease = lease(request.id());
         if (lease == null) {
             throw new KvException(KvError.LEASE_NOT_FOUND);
         }

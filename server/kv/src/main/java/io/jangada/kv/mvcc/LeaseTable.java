@@ -14,7 +14,6 @@ import io.jangada.kv.model.LeaseGrantRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The stored leases and the keys that are attached to them. */
 public final class LeaseTable {
@@ -23,15 +22,6 @@ public final class LeaseTable {
     static final int BYTES = 16;
 
     private LeaseTable() {}
-
-    static boolean contains(Overlay overlay, long id) {
-        return overlay.get(RecordKeys.lease(id)) != null;
-    }
-
-    static @Nullable Lease get(Overlay overlay, long id) {
-        byte[] record = overlay.get(RecordKeys.lease(id));
-        return record == null ? null : decode(id, record);
-    }
 
     private static Lease decode(long id, byte[] record) {
         return new Lease(id, RecordKeys.getLong(record, TTL), RecordKeys.getLong(record, RENEWED_AT));
@@ -87,7 +77,7 @@ public final class LeaseTable {
         if (request.ttlSeconds() > LeaseGrantRequest.MAX_TTL_SECONDS) {
             throw new KvException(KvError.LEASE_TTL_TOO_LARGE);
         }
-        if (contains(overlay, request.id())) {
+        if (overlay.get(RecordKeys.lease(request.id())) != null) {
             throw new KvException(KvError.LEASE_EXISTS);
         }
         Meta.requireFormat(overlay, Meta.FORMAT_WITH_LEASES);

@@ -59,7 +59,8 @@ final class LeaseRenewals {
             }
             busy = true;
         }
-        send(timer);
+        // The event loop first passes on the other renewals that it has received, so that they share the command.
+        timer.execute(() -> send(timer));
         return outcome;
     }
 
@@ -81,12 +82,15 @@ final class LeaseRenewals {
                     Future<?> ignored = timer.schedule(sendNext, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
                     return propose(KvCommands.encode(renew), timer);
                 })
-                .whenComplete((response, failure) -> {
-                    for (int i = 0; i < ids.size(); i++) {
-                        complete(batch.get(ids.get(i)), i, response, failure);
-                    }
-                    sendNext.run();
-                });
+                // In one task of the event loop, the responses share a write to the socket.
+                .whenCompleteAsync(
+                        (response, failure) -> {
+                            for (int i = 0; i < ids.size(); i++) {
+                                complete(batch.get(ids.get(i)), i, response, failure);
+                            }
+                            sendNext.run();
+                        },
+                        timer);
     }
 
     /**
