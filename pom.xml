@@ -66,6 +66,7 @@
     <logback.version>1.5.18</logback.version>
     <micrometer.version>1.16.2</micrometer.version>
     <netty.version>4.2.15.Final</netty.version>
+    <caffeine.version>3.2.2</caffeine.version>
     <pcollections.version>4.0.2</pcollections.version>
     <nullaway.version>0.12.15</nullaway.version>
     <protobuf.version>3.25.8</protobuf.version>
@@ -220,6 +221,18 @@
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
+        <exclusions>
+          <!-- Only annotations. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

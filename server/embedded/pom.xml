@@ -144,6 +144,7 @@
                     <exclude>io.jangada.embedded.**</exclude>
                   </excludes>
                 </relocation>
+                <relocation><pattern>com.github.benmanes.</pattern><shadedPattern>${private.package}.com.github.benmanes.</shadedPattern></relocation>
                 <relocation><pattern>com.google.</pattern><shadedPattern>${private.package}.com.google.</shadedPattern></relocation>
                 <relocation><pattern>picocli.</pattern><shadedPattern>${private.package}.picocli.</shadedPattern></relocation>
                 <relocation><pattern>io.grpc.</pattern><shadedPattern>${private.package}.io.grpc.</shadedPattern></relocation>

@@ -5,6 +5,7 @@
 module io.jangada.kv {
     requires transitive io.jangada.api;
     requires static transitive org.jspecify;
+    requires com.github.benmanes.caffeine;
     requires io.jangada.storage;
     requires org.pcollections;
     requires org.slf4j;

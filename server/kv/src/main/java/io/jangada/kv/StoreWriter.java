@@ -90,7 +90,15 @@ final class StoreWriter {
             leases.reset(LeaseTable.all(view.records()));
         }
         startCompaction();
+        limitCache();
         watches.changed();
+    }
+
+    /** The cache gets a quarter of the memory that the index does not use. An engine in memory needs none. */
+    private void limitCache() {
+        if (threads.inBackground()) {
+            generations.current().views().limitCache((generations.memory().limitBytes() - heapBytes()) / 4);
+        }
     }
 
     synchronized KvResponse apply(long index, long term, byte[] command) {
@@ -116,7 +124,7 @@ final class StoreWriter {
                 makeRoom();
             }
             hasAdded = false;
-            batch = new ApplyBatch(generations.acquire(), tables.auth(), tables.alarms());
+            batch = new ApplyBatch(generations.acquire(), tables.auth(), tables.alarms(), leases::find);
         }
         return batch;
     }
@@ -161,6 +169,7 @@ final class StoreWriter {
             dropBatch();
             failed = false;
             startCompaction();
+            limitCache();
             watches.changed();
         }
         // A batch without commands is not written: applying its entries again has no effect. The index reaches the
@@ -195,6 +204,7 @@ final class StoreWriter {
         Generation old = generations.current();
         old.compaction().stop();
         old.views().freeRemoved();
+        old.views().limitCache(0);
         // A watch that has missed nothing in the old state must not end because the new one is compacted.
         watches.skipToNextEvents();
         IndexRoom room = new IndexRoom(generations.memory(), heapBytes(), () -> {

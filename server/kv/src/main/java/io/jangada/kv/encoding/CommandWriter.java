@@ -5,6 +5,9 @@ import java.util.Arrays;
 
 /** Writes the fields of an encoded command. */
 public final class CommandWriter {
+    /** Space for the few fields after a large value, which would otherwise double the buffer. */
+    private static final long SPARE_BYTES = 256;
+
     private byte[] buffer = new byte[64];
     private int length;
 
@@ -37,8 +40,8 @@ public final class CommandWriter {
     private void room(int more) {
         int needed = Math.addExact(length, more);
         if (needed > buffer.length) {
-            buffer =
-                    Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed, buffer.length * 2L)));
+            buffer = Arrays.copyOf(
+                    buffer, (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed + SPARE_BYTES, buffer.length * 2L)));
         }
     }
 

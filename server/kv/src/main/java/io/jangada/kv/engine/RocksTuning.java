@@ -19,22 +19,20 @@ import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
- * The options of RocksDB. The native memory of one store is a quarter of the heap, and at most 224 MiB: a seventh for a
- * cache of its tables, four sevenths for values that were read, and the rest for two memory tables.
+ * The options of RocksDB. The native memory of one store is at most a ninth of the heap, and at most 96 MiB: a third
+ * for a cache of its tables, and the rest for two memory tables.
  */
 final class RocksTuning implements AutoCloseable {
-    private static final long SEVENTH_BYTES =
-            Math.max(2L << 20, Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 4 / 7));
-
-    private static final long CACHE_BYTES = SEVENTH_BYTES;
-
-    /** Reading a value from its file costs a system call, a checksum and a decompression. */
-    private static final long VALUE_CACHE_BYTES = 4 * SEVENTH_BYTES;
+    private static final long THIRD_BYTES =
+            Math.max(2L << 20, Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 28));
 
     private static final long TABLE_BYTES = 16L << 20;
-    static final long MEMORY_TABLE_BYTES = SEVENTH_BYTES;
-    /** Values of this size go to files of their own. Merging tables then copies only their addresses. */
-    private static final int LEAST_BLOB_BYTES = 256;
+    static final long MEMORY_TABLE_BYTES = THIRD_BYTES;
+    /**
+     * Values of this size go to files of their own. Merging tables then copies only their addresses. For smaller
+     * values, that saves less than it costs to compress each one alone, and to move it out of a mostly deleted file.
+     */
+    private static final int LEAST_BLOB_BYTES = 1_024;
     /** RocksDB starts a new file with the list of its tables at this size. Each snapshot copies that file. */
     private static final long MANIFEST_BYTES = 1L << 20;
 
@@ -55,7 +53,7 @@ final class RocksTuning implements AutoCloseable {
     private static final Pattern FILE_HANDLES = Pattern.compile("Max open files +(\\d{1,9})");
     private static final long LOG_FILE_BYTES = 1L << 20;
 
-    private final LRUCache cache = new LRUCache(CACHE_BYTES);
+    private final LRUCache cache = new LRUCache(THIRD_BYTES);
     private final BloomFilter filter = new BloomFilter(10);
     private final CompressionOptions compression = new CompressionOptions().setLevel(COMPRESSION_LEVEL);
 
@@ -103,7 +101,7 @@ final class RocksTuning implements AutoCloseable {
     }
 
     /**
-     * Returns the options that have no setter: the cache of values, and no rewrites of the last level.
+     * Returns the options that have no setter: deleted tables leave the cache, and the last level is not rewritten.
      *
      * <p>RocksDB would rewrite each table that is added to its last level, only to remove its sequence numbers.
      * {@link RocksReclaim} rewrites those with deleted data.
@@ -111,7 +109,7 @@ final class RocksTuning implements AutoCloseable {
     private static Options withoutSetters() {
         Properties properties = new Properties();
         properties.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
-        properties.setProperty("blob_cache", Long.toString(VALUE_CACHE_BYTES));
+        properties.setProperty("uncache_aggressiveness", "300");
         try (DBOptions database = new DBOptions();
                 ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties)) {
             return new Options(database, family);

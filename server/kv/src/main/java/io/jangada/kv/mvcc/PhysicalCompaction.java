@@ -29,6 +29,12 @@ public final class PhysicalCompaction {
     private static final long SECONDS_TO_FINISH = 1;
     private static final int MAX_IDLE_FINISHES = 60;
 
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+    private static final int MAX_PAUSES = 12;
+
+    /** The events that the removal passes for each new one. */
+    private static final int LEAD = 3;
+
     private final Engine engine;
     private final Views views;
     private final Executor executor;
@@ -253,13 +259,15 @@ public final class PhysicalCompaction {
         grace.ended();
         VersionRemoval removal;
         try (View view = views.acquireOpen()) {
-            removal = new VersionRemoval(engine, view.index().log(), done, revision);
+            removal = new VersionRemoval(engine, views.values(), view.index().log(), done, revision);
         }
         while (!removal.isDone()) {
             if (isStopped()) {
                 return;
             }
+            long events = views.events();
             removal.step();
+            yieldToWrites(events);
         }
         views.removedBefore(revision, removal.freedBytes(), removal.keptBytes());
         if (removal.rows() > 0) {
@@ -270,6 +278,20 @@ public final class PhysicalCompaction {
             done = revision;
         }
         finish(revision, null);
+    }
+
+    /**
+     * Pauses after a step if commands were applied during it. Otherwise, the removal of some minutes of history halves
+     * the rate of a busy server. The pause ends early enough that the removal is always faster than the commands.
+     */
+    private void yieldToWrites(long eventsBefore) {
+        for (int pause = 0; pause < MAX_PAUSES; pause++) {
+            long added = views.events() - eventsBefore;
+            if (added == 0 || added >= VersionRemoval.EVENTS_PER_STEP / LEAD) {
+                return;
+            }
+            LockSupport.parkNanos(this, PAUSE_NANOS);
+        }
     }
 
     private void retryUnless(boolean reclaimed) {

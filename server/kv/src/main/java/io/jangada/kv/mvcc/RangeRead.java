@@ -122,7 +122,7 @@ public final class RangeRead {
     }
 
     KeyValue keyValue(Row row) {
-        return request.keysOnly() ? row.with(Bytes.EMPTY) : state.keyValue(row);
+        return request.keysOnly() ? row.with(Bytes.EMPTY) : state.cachedKeyValue(row);
     }
 
     int valueBytes(Row row) {

@@ -15,4 +15,9 @@ public interface State {
     default KeyValue keyValue(Row row) {
         return row.with(valueOf(row));
     }
+
+    /** Returns a version for a client. Unlike a backup or a hash, clients often read the same one again. */
+    default KeyValue cachedKeyValue(Row row) {
+        return keyValue(row);
+    }
 }

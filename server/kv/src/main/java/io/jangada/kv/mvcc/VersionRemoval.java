@@ -6,15 +6,17 @@ import io.jangada.kv.index.Index;
 import io.jangada.kv.index.Moment;
 import io.jangada.kv.index.Row;
 import io.jangada.kv.index.RowLog;
+import io.jangada.kv.index.ValueCache;
 
 /**
  * One pass that removes the versions which no read at or after a revision can see. It walks the events up to that
  * revision, and removes the version that each has replaced. The events of the revision itself stay for watches.
  */
 final class VersionRemoval {
-    private static final int EVENTS_PER_STEP = 1_000;
+    static final int EVENTS_PER_STEP = 1_000;
 
     private final Engine engine;
+    private final ValueCache values;
     private final RowLog log;
     private final long revision;
     private final long end;
@@ -25,8 +27,9 @@ final class VersionRemoval {
     private long keptBytes;
 
     /** @param done the revision of the previous pass */
-    VersionRemoval(Engine engine, RowLog log, long done, long revision) {
+    VersionRemoval(Engine engine, ValueCache values, RowLog log, long done, long revision) {
         this.engine = engine;
+        this.values = values;
         this.log = log;
         this.revision = revision;
         this.position = log.find(new Moment(done, 0));
@@ -64,6 +67,7 @@ final class VersionRemoval {
 
     private void delete(Batch batch, Row row) {
         RowRecords.delete(batch, row);
+        values.remove(row);
         rows++;
         dataBytes += row.sizeBytes();
     }

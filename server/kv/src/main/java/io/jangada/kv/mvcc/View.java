@@ -5,7 +5,9 @@ import io.jangada.kv.engine.Keyspace;
 import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.index.Index;
 import io.jangada.kv.index.Row;
+import io.jangada.kv.index.ValueCache;
 import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.KeyValue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,12 @@ public final class View implements State, AutoCloseable {
      * @param whenDamaged receives the failure of a read that has found damage
      * @param whenFree runs when the last holder of a view has closed it
      */
-    record Owner(String place, HistoryHolds holds, Consumer<EngineException> whenDamaged, Runnable whenFree) {
+    record Owner(
+            String place,
+            HistoryHolds holds,
+            ValueCache values,
+            Consumer<EngineException> whenDamaged,
+            Runnable whenFree) {
         void report(EngineException failure) {
             if (failure.damage() != null) {
                 whenDamaged.accept(failure);
@@ -60,7 +67,8 @@ public final class View implements State, AutoCloseable {
     public static View load(Snapshot records) {
         try {
             Meta meta = Meta.of(records);
-            Owner none = new Owner("a snapshot", new HistoryHolds(meta.compactRevision()), damage -> {}, () -> {});
+            Owner none = new Owner(
+                    "a snapshot", new HistoryHolds(meta.compactRevision()), new ValueCache(), damage -> {}, () -> {});
             return new View(
                     records, meta, RowRecords.load(records, meta, new IndexRoom(IndexMemory.ofThisProcess())), none);
         } catch (Throwable e) {
@@ -114,6 +122,11 @@ public final class View implements State, AutoCloseable {
             owner.report(e);
             throw e;
         }
+    }
+
+    @Override
+    public KeyValue cachedKeyValue(Row row) {
+        return row.with(row.valueBytes() == 0 ? Bytes.EMPTY : owner.values().valueOf(row, this::valueOf));
     }
 
     /** Adds a holder. Returns false if the view has already been released. */

@@ -6,6 +6,7 @@ import io.jangada.kv.engine.Engine;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Snapshot;
 import io.jangada.kv.index.Index;
+import io.jangada.kv.index.ValueCache;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,8 +56,12 @@ public final class Views {
             meta.writeFirst(first, Meta.FIRST_FORMAT);
             engine.write(first);
         }
-        this.owner =
-                new View.Owner(engine.place(), new HistoryHolds(meta.compactRevision()), whenDamaged, this::closedOne);
+        this.owner = new View.Owner(
+                engine.place(),
+                new HistoryHolds(meta.compactRevision()),
+                new ValueCache(),
+                whenDamaged,
+                this::closedOne);
         synchronized (lock) {
             current = newView(meta, index);
         }
@@ -69,6 +74,22 @@ public final class Views {
 
     HistoryHolds holds() {
         return owner.holds();
+    }
+
+    /** Returns a number that rises by one with each event. */
+    long events() {
+        try (View view = acquireOpen()) {
+            return view.index().log().end();
+        }
+    }
+
+    ValueCache values() {
+        return owner.values();
+    }
+
+    /** Limits the memory of the values that clients have read. Only for the applying thread. */
+    public void limitCache(long bytes) {
+        values().limit(bytes);
     }
 
     /** Returns the memory of a view's index that no compaction has freed, without {@link #keptBytes}. */

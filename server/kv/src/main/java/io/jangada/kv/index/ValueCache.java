@@ -1,0 +1,61 @@
+package io.jangada.kv.index;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Scheduler;
+import io.jangada.kv.model.Bytes;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * The values that clients have read recently. A value leaves with its version, or if it is not read for some time.
+ * RocksDB's own cache of values would keep deleted ones, and never shrink. Thread-safe.
+ */
+public final class ValueCache {
+
+    private static final long MAX_BYTES = 128L << 20;
+    private static final Duration UNUSED = Duration.ofSeconds(20);
+
+    /** The memory of an entry without its value. */
+    private static final int ENTRY_BYTES = 128;
+
+    /** A change of the limit takes a lock, so the limit is a multiple of this. */
+    private static final long STEP_BYTES = 1 << 20;
+
+    private final Cache<Row, Bytes> values = Caffeine.newBuilder()
+            .maximumWeight(0)
+            .weigher((Row row, Bytes value) -> ENTRY_BYTES + value.length())
+            .expireAfterAccess(UNUSED)
+            .scheduler(Scheduler.systemScheduler())
+            .executor(Runnable::run)
+            .build();
+
+    private volatile long limitBytes;
+
+    /** Returns the value of a version, and reads it from the disk if necessary. */
+    public Bytes valueOf(Row row, Function<Row, Bytes> disk) {
+        if (limitBytes == 0) {
+            return disk.apply(row);
+        }
+        Bytes value = values.getIfPresent(row);
+        if (value == null) {
+            // A read from the disk can hang, so it must not hold a lock of the cache.
+            value = disk.apply(row);
+            values.put(row, value);
+        }
+        return value;
+    }
+
+    public void remove(Row row) {
+        values.invalidate(row);
+    }
+
+    /** Limits the memory, which is none at first. Only for the applying thread. */
+    public void limit(long bytes) {
+        long limit = Math.max(0, Math.min(bytes, MAX_BYTES)) / STEP_BYTES * STEP_BYTES;
+        if (limit != limitBytes) {
+            limitBytes = limit;
+            values.policy().eviction().orElseThrow().setMaximum(limit);
+        }
+    }
+}
