@@ -6,12 +6,12 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
+import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -28,11 +28,12 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     /** A full batch is sent at once, so that the channel stays writable for a client that reads. */
     private static final int FULL_BYTES = 32 << 10;
 
-    private static final int FIRST_BYTES = 512;
-
     private final Http2HeadersEncoder encoder;
     private @Nullable ChannelHandlerContext context;
-    private @Nullable ByteBuffer frames;
+    private @Nullable ByteBuf frames;
+
+    /** The size of the previous batch. The next one is probably similar. */
+    private int usualBytes;
 
     /** The previous headers and trailers, if their encoded form is still valid. */
     private @Nullable Encoded reusable;
@@ -47,6 +48,12 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext removed) {
+        ReferenceCountUtil.release(frames);
+        frames = null;
     }
 
     /** Adds a response. Each part must fit into a frame, and the headers and trailers must be immutable. */
@@ -69,7 +76,7 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
                 Http2Flags.END_HEADERS | Http2Flags.END_STREAM,
                 stream,
                 encoded.trailerBlock().array());
-        if (frames != null && frames.position() >= FULL_BYTES) {
+        if (frames != null && frames.writerIndex() >= FULL_BYTES) {
             flush(Objects.requireNonNull(context));
         }
     }
@@ -81,25 +88,21 @@ final class ResponseBatch extends ChannelOutboundHandlerAdapter {
     }
 
     private void frame(int type, int flags, int stream, byte[] content) {
-        int bytes = Http2CodecUtil.FRAME_HEADER_LENGTH + content.length;
         if (frames == null) {
-            frames = ByteBuffer.allocate(FIRST_BYTES + bytes);
-        } else if (frames.remaining() < bytes) {
-            frames = ByteBuffer.allocate(2 * frames.capacity() + bytes).put(frames.flip());
+            frames = Objects.requireNonNull(context).alloc().ioBuffer(usualBytes);
         }
-        frames.putInt(content.length << 8 | type)
-                .put((byte) flags)
-                .putInt(stream)
-                .put(content);
+        frames.writeInt(content.length << 8 | type)
+                .writeByte(flags)
+                .writeInt(stream)
+                .writeBytes(content);
     }
 
     private void passOn() {
-        ByteBuffer batch = frames;
+        ByteBuf batch = frames;
         if (batch != null) {
             frames = null;
-            Objects.requireNonNull(context)
-                    .write(Unpooled.wrappedBuffer(batch.flip()))
-                    .addListener(this::closeIfFailed);
+            usualBytes = batch.readableBytes();
+            Objects.requireNonNull(context).write(batch).addListener(this::closeIfFailed);
         }
     }
 
