@@ -78,14 +78,21 @@ divide_memory() {
   heap=$((maximum > 0 ? maximum : heap))
 }
 
+# Returns whether Java can ask malloc to return its free memory. Other versions reject the option.
+can_trim() {
+  local update=0
+  [[ $java_release =~ (JAVA_VERSION=|version\ )\"[0-9]+\.0\.([0-9]+) ]] && update=${BASH_REMATCH[2]}
+  ((java_version >= 23 || (java_version == 21 && update >= 5) || (java_version == 17 && update >= 13))) &&
+    getconf GNU_LIBC_VERSION >/dev/null 2>&1
+}
+
 add_server_options() {
   divide_memory
   if ((memory < least_memory)); then
     printf 'jangada: The memory limit is %s MiB, but a server needs %s MiB. Raise the limit, or it may be killed.\n' \
       "$memory" "$least_memory" >&2
   fi
-  # A third of the initial heap is for new objects; with less, a busy server collects its whole heap every second.
-  add_defaults "-Xmx${heap}m" "-Xms$((heap < 192 ? heap : 192))m" "-XX:MaxDirectMemorySize=${direct}m"
+  add_defaults "-Xmx${heap}m" "-Xms$((heap < 48 ? heap : 48))m" "-XX:MaxDirectMemorySize=${direct}m"
   add_defaults -XX:+ExitOnOutOfMemoryError
   if ((heap < 128)); then
     # G1 and the optimizing compiler need too much memory of their own. Such a heap is collected quickly.
@@ -93,13 +100,17 @@ add_server_options() {
   else
     # The serial collector stops a server for half a second with a million versions, which causes elections.
     add_defaults -XX:+UseG1GC -XX:MaxGCPauseMillis=50
+    # Otherwise, new objects get most of the heap, and G1 enlarges it until collections take 1 % of the time.
+    add_defaults -XX:MaxNewSize=64m -XX:GCTimeRatio=2
+    # The server requests a collection after a burst, which must not stop it.
+    add_defaults -XX:+ExplicitGCInvokesConcurrent
     tune_compiler
   fi
+  # The malloc of glibc keeps the memory that RocksDB and the compiler have freed.
+  if can_trim; then add_defaults -XX:TrimNativeHeapInterval=10000; fi
   if ((memory < 1024)); then
     # Each thread and each arena of malloc keeps memory, and their numbers grow with the processors.
     (($(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 0) <= 2)) || add_defaults -XX:ActiveProcessorCount=2
     export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
-  else
-    use_huge_pages
   fi
 }

@@ -42,6 +42,9 @@ record NodeFactory(
         @Nullable LocalNetwork network,
         @Nullable PeerTls tls) {
 
+    /** Entries that stay longer survive collections, and the heap fills with them after the log has dropped them. */
+    private static final long TAIL_BYTES = 8L << 20;
+
     /** A running node with its store. Close the node first. */
     record Started(KeyValueStore store, RaftNode<KvResponse> node) {}
 
@@ -115,7 +118,7 @@ record NodeFactory(
         long share = Runtime.getRuntime().maxMemory() / 30;
         return usual.withMaxCommandBytes(ServerLimits.MAX_REQUEST_BYTES)
                 .withMaxInflightBytes(Math.min(usual.maxInflightBytes(), share))
-                .withMaxTailBytes(Math.min(usual.maxTailBytes(), share));
+                .withMaxTailBytes(Math.min(TAIL_BYTES, share));
     }
 
     /** Returns how this member connects to others; null without TLS. */

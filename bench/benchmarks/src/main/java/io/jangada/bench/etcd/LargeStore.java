@@ -45,7 +45,9 @@ public final class LargeStore {
     public static Table run(ServerProgram server, Size size, Path parent) throws IOException, InterruptedException {
         Path folder = BenchFolder.begin(parent);
         long quota = ServerProgram.QUOTA_BYTES + 4L * size.keys * size.valueBytes;
-        try (EtcdCluster cluster = EtcdCluster.start(server.command(quota), size.members, folder)) {
+        List<String> command = new ArrayList<>(server.command(quota));
+        command.add("--backup-format=jangada");
+        try (EtcdCluster cluster = EtcdCluster.start(command, size.members, folder)) {
             LargeStore store = new LargeStore(cluster, new KubernetesKeys(size.keys, size.valueBytes));
             store.measure(server, size, folder);
             return new Table(

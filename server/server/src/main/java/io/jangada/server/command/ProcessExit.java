@@ -49,6 +49,7 @@ public final class ProcessExit {
             throw StartException.of("cannot start the server", e);
         }
         started.complete(server);
+        HeapRelease.begin();
         int exitCode = await();
         beforeStop.run();
         server.close();

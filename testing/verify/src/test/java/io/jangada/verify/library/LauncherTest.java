@@ -41,8 +41,8 @@ final class LauncherTest {
     @ParameterizedTest
     @CsvSource({
         "JANGADA_JAVA_OPTS=-Xmx6g, -XX:MaxDirectMemorySize=2048m, -Xmx448m",
-        "JANGADA_JAVA_OPTS=-Xmx100m, -Xms100m, -Xms192m",
-        "JANGADA_JAVA_OPTS=-Xms2g, -Xmx2049m, -Xms192m",
+        "JANGADA_JAVA_OPTS=-Xmx40m, -Xms40m, -Xms48m",
+        "JANGADA_JAVA_OPTS=-Xms2g, -Xmx2049m, -Xms48m",
         "JANGADA_JAVA_OPTS=-XX:MaxRAMPercentage=70, -XX:MaxRAMPercentage=70, -Xmx448m",
         "JANGADA_JAVA_OPTS=@options, @options, -XX:+UseG1GC",
         "JAVA_TOOL_OPTIONS=-XX:+UseZGC, -Xmx448m, -XX:+UseG1GC",
