@@ -177,7 +177,7 @@ public final class BackupFile {
     }
 
     private BackupInfo copy(Source source, FileChannel channel) throws IOException {
-        OutputStream out = Channels.newOutputStream(channel);
+        OutputStream out = new SyncingOutput(channel);
         try (PushbackInputStream in = new PushbackInputStream(source.open(), EtcdImport.START_BYTES)) {
             byte[] start = in.readNBytes(EtcdImport.START_BYTES);
             in.unread(start);
