@@ -102,6 +102,8 @@ add_server_options() {
     add_defaults -XX:+UseG1GC -XX:MaxGCPauseMillis=50
     # Otherwise, new objects get most of the heap, and G1 enlarges it until collections take 1 % of the time.
     add_defaults -XX:MaxNewSize=64m -XX:GCTimeRatio=2
+    # Otherwise, one pause cleans an eighth of the old objects, which takes half a second with ten million keys.
+    add_defaults -XX:G1MixedGCCountTarget=40
     # The server requests a collection after a burst, which must not stop it.
     add_defaults -XX:+ExplicitGCInvokesConcurrent
     tune_compiler

@@ -36,7 +36,7 @@ final class JavaCommand {
         }
         // Long pauses would cause elections. Java rejects two collectors, so the user's choice replaces it.
         if (own == null || !own.matches("(?s).*-XX:\\+Use(Serial|G1|Parallel|Z|Shenandoah|Epsilon)GC.*")) {
-            command.addAll(List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
+            command.addAll(List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50", "-XX:+ExplicitGCInvokesConcurrent"));
         }
         if (own != null && !own.isBlank()) {
             command.addAll(List.of(own.strip().split("\\s+", -1)));

@@ -3,8 +3,12 @@ package io.jangada.server.command;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Requests one collection when a burst of work has ended, after which G1 returns the unused heap to the system.
@@ -15,17 +19,21 @@ final class HeapRelease {
 
     private static final long CHECK_SECONDS = 5;
 
-    /** A burst has ended after this many checks without a collection. The store has dropped its cached values then. */
-    private static final int QUIET_CHECKS = 5;
+    /** Collections are counted over this many checks. After as long, the store has dropped its cached values. */
+    private static final int PERIOD_CHECKS = 5;
 
-    /** The few collections of a light load do not enlarge the heap. */
-    private static final int BURST_COLLECTIONS = 8;
+    /** The collections of a period from which on it is a burst, and up to which it is quiet. */
+    private static final int BURST = 4;
 
-    private long collections;
-    private int quietChecks;
+    private static final int QUIET = 2;
 
-    /** The number of collections at the end of the last release. */
-    private long released;
+    private static final String LEAST_FREE = "MinHeapFreeRatio";
+    private static final String MOST_FREE = "MaxHeapFreeRatio";
+
+    /** The numbers of collections at the checks of the last period. */
+    private final Deque<Long> counts = new ArrayDeque<>(List.of(0L));
+
+    private boolean hadBurst;
 
     /** Starts the checks. They affect the whole JVM, so only a process that runs nothing but Jangada may call this. */
     static void begin() {
@@ -34,9 +42,8 @@ final class HeapRelease {
 
     private void checkLater() {
         CompletableFuture.delayedExecutor(CHECK_SECONDS, TimeUnit.SECONDS).execute(() -> {
-            if (isDue(countCollections()) && isConcurrent()) {
-                System.gc();
-                done(countCollections());
+            if (isDue(countCollections())) {
+                collect();
             }
             checkLater();
         });
@@ -44,13 +51,20 @@ final class HeapRelease {
 
     /** Records a check, and returns whether a burst has ended. */
     boolean isDue(long count) {
-        quietChecks = count == collections ? quietChecks + 1 : 0;
-        collections = count;
-        return quietChecks >= QUIET_CHECKS && count - released >= BURST_COLLECTIONS;
-    }
-
-    void done(long count) {
-        released = count;
+        counts.addLast(count);
+        long recent = count - counts.getFirst();
+        hadBurst |= recent >= BURST;
+        if (counts.size() <= PERIOD_CHECKS) {
+            return false;
+        }
+        counts.removeFirst();
+        boolean due = hadBurst && recent <= QUIET;
+        if (due) {
+            // The requested collection is no burst.
+            counts.clear();
+            hadBurst = false;
+        }
+        return due;
     }
 
     private static long countCollections() {
@@ -59,10 +73,20 @@ final class HeapRelease {
                 .sum();
     }
 
-    /** Any other collection would stop the server, and could cause an election. */
-    private static boolean isConcurrent() {
+    private static void collect() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        return jvm.getVMOption("UseG1GC").getValue().equals("true")
-                && jvm.getVMOption("ExplicitGCInvokesConcurrent").getValue().equals("true");
+        // Any other collection would stop the server, and could cause an election.
+        if (!Stream.of("UseG1GC", "ExplicitGCInvokesConcurrent")
+                .allMatch(name -> jvm.getVMOption(name).getValue().equals("true"))) {
+            return;
+        }
+        String least = jvm.getVMOption(LEAST_FREE).getValue();
+        String most = jvm.getVMOption(MOST_FREE).getValue();
+        // G1 keeps up to 70 % of its heap free. With less, a busy server would collect continuously.
+        jvm.setVMOption(LEAST_FREE, "0");
+        jvm.setVMOption(MOST_FREE, "30");
+        System.gc();
+        jvm.setVMOption(MOST_FREE, most);
+        jvm.setVMOption(LEAST_FREE, least);
     }
 }

@@ -54,6 +54,25 @@ final class LauncherTest {
         assertThat(options("JANGADA_MEMORY=1g", variable)).contains(present).doesNotContain(absent);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "17, false",
+        "17.0.8, false",
+        "17.0.15, true",
+        "21.0.2, false",
+        "21.0.6, true",
+        "22.0.1, false",
+        "25, true"
+    })
+    void onlyAJavaThatKnowsTheOptionTrimsItsMemory(String version, boolean trims) {
+        String script =
+                SourceTree.root().resolve("deploy/archive/libexec/memory.bash").toString();
+        String check =
+                ". \"$0\"; getconf() { :; }; java_release=\"JAVA_VERSION=\\\"$1\\\"\" java_version=${1%%.*}; can_trim";
+        assertThat(run(List.of("bash", "-euc", check, script, version)).exitCode())
+                .isEqualTo(trims ? 0 : 1);
+    }
+
     @Test
     void aSizeWithoutAUnitIsRejected() throws IOException {
         ChildProcess.Finished finished = server("JANGADA_MEMORY=4096");
