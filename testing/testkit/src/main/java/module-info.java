@@ -5,7 +5,7 @@ module io.jangada.testkit {
     requires transitive io.jangada.core;
     requires transitive io.jangada.node;
     requires transitive io.jangada.storage;
-    requires io.jangada.session;
+    requires transitive io.jangada.session;
     requires transitive io.jangada.transport;
     requires org.slf4j;
     requires static transitive org.jspecify;

@@ -3,6 +3,8 @@ package io.jangada;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
+import io.jangada.api.StateMachineFactory;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.Timing;
@@ -16,6 +18,7 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,27 @@ public final class HostBuilder {
     private @Nullable HostFolder folder;
     private @Nullable HostEnvironment customEnvironment;
 
+    private @Nullable StateMachineFactory<?> factory;
+    private BiConsumer<GroupId, Jangada<?>> groupSettings = (group, builder) -> {};
+
     HostBuilder() {}
+
+    /** Calls {@link #stateMachines(StateMachineFactory, BiConsumer)} with the default settings. */
+    public <R> HostBuilder stateMachines(StateMachineFactory<R> machines) {
+        return stateMachines(machines, (group, builder) -> {});
+    }
+
+    /**
+     * Lets the host create, close and delete the state machines of its groups. {@link #start} then starts the stored
+     * groups, and logs those that cannot start. {@link RaftHost#group(GroupId)} adds others.
+     *
+     * @param settings changes the builder of a group. It must not start the node
+     */
+    public <R> HostBuilder stateMachines(StateMachineFactory<R> machines, BiConsumer<GroupId, Jangada<?>> settings) {
+        factory = requireNonNull(machines, "machines");
+        groupSettings = requireNonNull(settings, "settings");
+        return this;
+    }
 
     /** Sets the identity and the address that this host has in all its groups. See {@link Jangada#self}. */
     public HostBuilder self(NodeId id, String address) {
@@ -165,7 +188,7 @@ public final class HostBuilder {
     }
 
     /**
-     * Opens the folder and listens for other hosts. Starts no group.
+     * Opens the folder and listens for other hosts. Starts no group, unless {@link #stateMachines} is set.
      *
      * @throws IOException if the folder or the address cannot be used. The message says why and what to do
      * @throws IllegalStateException if a required setting is missing
@@ -200,7 +223,7 @@ public final class HostBuilder {
             log.onOverBudget(shared::shrinkLog);
             shared.writeWith(log::runExclusively);
             log.onRemoval(shared.reclaimWith(log::reclaim));
-            return new RaftHost(
+            RaftHost host = new RaftHost(
                     new HostParts(
                             endpoint.cluster,
                             self,
@@ -215,7 +238,11 @@ public final class HostBuilder {
                             stores,
                             shared,
                             transport),
-                    opened);
+                    opened,
+                    factory,
+                    groupSettings);
+            host.startStoredGroups();
+            return host;
         } catch (Throwable e) {
             opened.closeAfter(e);
             throw e;

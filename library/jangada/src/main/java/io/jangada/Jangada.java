@@ -45,7 +45,9 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a command
  */
 public final class Jangada<R> {
-    private final StateMachine<R> stateMachine;
+    /** Null if the node runs on a host. */
+    private final @Nullable StateMachine<R> stateMachine;
+
     private final NodeSettings settings;
     private final PeerSettings endpoint = new PeerSettings();
     private final StoreSettings stores;
@@ -61,12 +63,12 @@ public final class Jangada<R> {
     }
 
     Jangada(
-            StateMachine<R> stateMachine,
+            @Nullable StateMachine<R> stateMachine,
             NodeSettings settings,
             StoreSettings stores,
             @Nullable GroupId group,
             @Nullable HostedStart<R> onHost) {
-        this.stateMachine = requireNonNull(stateMachine, "stateMachine");
+        this.stateMachine = stateMachine;
         this.settings = settings;
         this.stores = stores;
         this.group = group;
@@ -75,7 +77,8 @@ public final class Jangada<R> {
 
     /** Returns a builder for a node that replicates a state machine. Each node needs its own state machine object. */
     public static <R> Jangada<R> builder(StateMachine<R> stateMachine) {
-        return new Jangada<>(stateMachine, new NodeSettings(), new StoreSettings(), null, null);
+        return new Jangada<>(
+                requireNonNull(stateMachine, "stateMachine"), new NodeSettings(), new StoreSettings(), null, null);
     }
 
     /**
@@ -196,6 +199,26 @@ public final class Jangada<R> {
      */
     public Jangada<R> stopWhenRemoved(boolean value) {
         settings.stopsWhenRemoved = value;
+        return this;
+    }
+
+    /**
+     * Sets whether the node closes a state machine that is {@link AutoCloseable}, also inside sessions. It does so when
+     * it is closed, or when it cannot use its data. The default is false.
+     */
+    public Jangada<R> closeStateMachine(boolean value) {
+        settings.closesStateMachine = value;
+        return this;
+    }
+
+    /**
+     * Makes a new group start with the state of a backup. All first members must use the same backup, and name the same
+     * members. Later starts need no backup. They accept the same one, and fail with any other.
+     *
+     * @param backup the output of {@link RaftNode#exportSnapshot} or {@link io.jangada.storage.PortableSnapshot#write}
+     */
+    public Jangada<R> initialState(Path backup) {
+        stores.initialState = requireNonNull(backup, "backup");
         return this;
     }
 
@@ -376,7 +399,7 @@ public final class Jangada<R> {
     public RaftNode<R> start() throws IOException {
         return onHost != null
                 ? onHost.start()
-                : NodeStart.run(stateMachine, settings, stores, new OwnSite(endpoint, executor));
+                : NodeStart.run(requireNonNull(stateMachine), settings, stores, new OwnSite(endpoint, executor));
     }
 
     /** Makes a change, and names the group in its exception. */

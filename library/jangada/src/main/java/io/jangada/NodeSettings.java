@@ -31,6 +31,7 @@ final class NodeSettings {
     SnapshotLimits snapshotLimits = SnapshotLimits.DEFAULT;
     Duration requestTimeout = Duration.ofSeconds(5);
     boolean stopsWhenRemoved;
+    boolean closesStateMachine;
 
     /** Returns the defaults on a host, where each group keeps less of its log in memory and on disk. */
     static NodeSettings forManyGroups() {

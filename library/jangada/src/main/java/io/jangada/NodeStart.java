@@ -8,6 +8,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.core.model.Membership;
 import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
+import io.jangada.session.SessionStateMachine;
 import io.jangada.storage.disk.MemoryDisk;
 import io.jangada.transport.TcpTransport;
 import java.io.IOException;
@@ -40,8 +41,13 @@ final class NodeStart {
         Resources onFailure = new Resources();
         onFailure.add(files);
         onFailure.add(services);
+        if (settings.closesStateMachine) {
+            files.add(() -> close(stateMachine));
+        }
         try {
-            StoreSettings.Stores opened = stores.open(owner, stateMachine::lastApplied, files);
+            StoreSettings.Stores opened = stores.initialState == null
+                    ? stores.open(owner, stateMachine::lastApplied, files)
+                    : InitialState.open(stores.initialState, settings, stores, owner, stateMachine, files);
             InitialMembers members = new InitialMembers(settings, opened, site);
             // Before a host lists the group, so that each listed group has its members.
             Membership initial = members.resolve();
@@ -71,6 +77,18 @@ final class NodeStart {
         } catch (Throwable e) {
             onFailure.closeAfter(e);
             throw e;
+        }
+    }
+
+    private static void close(StateMachine<?> stateMachine) throws IOException {
+        StateMachine<?> own =
+                stateMachine instanceof SessionStateMachine<?> sessions ? sessions.wrapped() : stateMachine;
+        try {
+            if (own instanceof AutoCloseable closeable) {
+                closeable.close();
+            }
+        } catch (Exception e) {
+            throw new IOException("Cannot close the state machine: " + e, e);
         }
     }
 }

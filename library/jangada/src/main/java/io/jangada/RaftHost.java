@@ -2,12 +2,15 @@ package io.jangada;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.api.StateMachineFactory;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.ReplicaIncarnation;
 import io.jangada.node.SharedTransport;
 import java.io.IOException;
@@ -23,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the nodes of many groups in one process. They share one address, the connections, the threads and the
@@ -43,8 +48,12 @@ public final class RaftHost implements AutoCloseable {
     /** The maximum number of running groups. Their states must fit into one heartbeat. */
     public static final int MAX_GROUPS = 10_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
+
     private final HostParts parts;
     private final Resources opened;
+    private final @Nullable StateMachineFactory<?> factory;
+    private final BiConsumer<GroupId, Jangada<?>> factorySettings;
     /** The latest node of each group, until it has closed its files. */
     private final Map<GroupId, RunningNode<?>> nodes = new HashMap<>();
     /** The groups that are being started or removed. */
@@ -55,7 +64,13 @@ public final class RaftHost implements AutoCloseable {
 
     private boolean closed;
 
-    RaftHost(HostParts parts, Resources opened) {
+    RaftHost(
+            HostParts parts,
+            Resources opened,
+            @Nullable StateMachineFactory<?> factory,
+            BiConsumer<GroupId, Jangada<?>> factorySettings) {
+        this.factory = factory;
+        this.factorySettings = factorySettings;
         this.parts = parts;
         this.opened = opened;
     }
@@ -73,16 +88,36 @@ public final class RaftHost implements AutoCloseable {
      * @param group the same on all members; not 0
      */
     public <R> Jangada<R> group(GroupId group, StateMachine<R> stateMachine) {
+        requireNonNull(stateMachine, "stateMachine");
+        return builderOf(group, id -> stateMachine);
+    }
+
+    /**
+     * Returns a builder as {@link #group(GroupId, StateMachine)} does, with a state machine of the host's factory.
+     *
+     * @throws IllegalStateException if the host has no {@linkplain HostBuilder#stateMachines factory}
+     */
+    public Jangada<?> group(GroupId group) {
+        StateMachineFactory<?> machines = factory;
+        if (machines == null) {
+            throw cannotStart(group, "the host has no factory for state machines. Set HostBuilder.stateMachines");
+        }
+        Jangada<?> builder = builderOf(group, machines).closeStateMachine(true);
+        factorySettings.accept(group, builder);
+        return builder;
+    }
+
+    private <R> Jangada<R> builderOf(GroupId group, StateMachineFactory<R> machines) {
         if (requireNonNull(group, "group").equals(SharedTransport.HOST_GROUP)) {
             throw new IllegalArgumentException("Group 0 is reserved for the heartbeats of hosts. Use another id");
         }
         NodeSettings settings = parts.nodeSettings();
         StoreSettings stores = parts.storeSettings();
-        return new Jangada<>(stateMachine, settings, stores, group, () -> start(group, stateMachine, settings, stores));
+        return new Jangada<>(null, settings, stores, group, () -> start(group, machines, settings, stores));
     }
 
     private <R> RaftNode<R> start(
-            GroupId group, StateMachine<R> stateMachine, NodeSettings settings, StoreSettings stores)
+            GroupId group, StateMachineFactory<R> machines, NodeSettings settings, StoreSettings stores)
             throws IOException {
         if (settings.transportLimits().maxFrameBytes()
                 > parts.nodeSettings().transportLimits().maxFrameBytes()) {
@@ -101,14 +136,33 @@ public final class RaftHost implements AutoCloseable {
                 prepareReturn(group, settings);
             }
             requireRoom(group);
+            StateMachine<R> stateMachine = requireNonNull(machines.open(group), "The factory returned null");
             RunningNode<R> node = NodeStart.run(stateMachine, settings, stores, new HostSite(parts, group));
             synchronized (this) {
                 nodes.put(group, node);
             }
             node.afterClose(() -> forget(group, node));
+            try {
+                machines.started(group, node, stateMachine);
+            } catch (RuntimeException e) {
+                node.close();
+                throw e;
+            }
             return node;
         } finally {
             endChange(group);
+        }
+    }
+
+    /** Starts the stored groups with the factory. One damaged group must not keep the others down. */
+    void startStoredGroups() {
+        for (GroupId group : factory == null ? List.<GroupId>of() : groups()) {
+            try {
+                RaftNode<?> unused = group(group).start();
+            } catch (IOException | RuntimeException e) {
+                LOG.error(
+                        "group {}: cannot start. Remove the cause and restart the host, or move the replica", group, e);
+            }
         }
     }
 
@@ -199,6 +253,33 @@ public final class RaftHost implements AutoCloseable {
         return parts.transport().isDraining();
     }
 
+    /** Returns the identity that this host has in all its groups. */
+    public NodeId id() {
+        return parts.self();
+    }
+
+    /** Returns the address at which other hosts reach this one. */
+    public String address() {
+        return parts.address();
+    }
+
+    /** Returns the identity of the cluster of this host. */
+    public ClusterId cluster() {
+        return parts.cluster();
+    }
+
+    /** Returns the free space in the folder of this host above the default reserve, in bytes. */
+    public long usableBytes() throws IOException {
+        return Math.max(
+                0,
+                parts.environment().openLog().usableBytes() - parts.logOptions().reserveBytes());
+    }
+
+    /** Returns whether this host has removed a group. It can then only {@linkplain Jangada#join join} that group. */
+    public boolean hasRemoved(GroupId group) {
+        return parts.catalog().isRemoved(requireNonNull(group, "group"));
+    }
+
     /** Returns the groups that have data on this host, running or not, ordered by id. See {@link #startGroups}. */
     public List<GroupId> groups() {
         return parts.catalog().groups();
@@ -241,6 +322,10 @@ public final class RaftHost implements AutoCloseable {
                     throw new IOException("Cannot remove group " + group + " yet: its node is closed, but still waits"
                             + " for the disk or for a snapshot. Nothing was deleted; repeat this call later");
                 }
+            }
+            if (factory != null) {
+                // If a crash follows, the group is still listed, and its node rebuilds the state.
+                factory.delete(group);
             }
             parts.catalog().remove(group, takeLastMembers(group));
             parts.stores().delete(group);

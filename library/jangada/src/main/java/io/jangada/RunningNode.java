@@ -76,6 +76,11 @@ final class RunningNode<R> extends ForwardingNode<R> implements CommandIntake<R>
     }
 
     @Override
+    public Optional<SnapshotMeta> newestSnapshot() {
+        return snapshots.newest();
+    }
+
+    @Override
     public InputStream exportSnapshot(SnapshotMeta snapshot) {
         InputStream content = PortableSnapshot.export(snapshots, requireNonNull(snapshot, "snapshot"));
         return new InputStream() {

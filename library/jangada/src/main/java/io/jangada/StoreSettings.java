@@ -34,6 +34,9 @@ final class StoreSettings {
     @Nullable
     StoreFactory<? extends SnapshotStore> customSnapshots;
 
+    @Nullable
+    Path initialState;
+
     private @Nullable StoreFactory<Disk> disk;
     private @Nullable HostStores host;
 
@@ -55,13 +58,19 @@ final class StoreSettings {
         logOptions = IN_MEMORY;
     }
 
+    /** Returns the folder of the node; null if there is none. */
+    @Nullable
+    Disk folder(StoreOwner owner) throws IOException {
+        return disk == null ? null : disk.open(owner);
+    }
+
     /**
      * Opens the stores and adds them to {@code opened}.
      *
      * @param lastApplied returns the last entry whose effects the state machine has
      */
     Stores open(StoreOwner owner, LongSupplier lastApplied, Resources opened) throws IOException {
-        Disk folder = disk == null ? null : disk.open(owner);
+        Disk folder = folder(owner);
         if (customSnapshots != null) {
             Storage log = customLog == null ? openFolder(folder, owner, opened) : openCustom(customLog, owner, opened);
             SnapshotStore snapshots =

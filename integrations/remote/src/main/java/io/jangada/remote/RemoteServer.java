@@ -3,8 +3,10 @@ package io.jangada.remote;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.Queryable;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.api.StateMachineFactory;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.NodeId;
 import io.jangada.session.ResultCodec;
@@ -99,7 +101,8 @@ public final class RemoteServer implements AutoCloseable {
     /** Serves a node without queries, as {@link #serve(GroupId, RaftNode, ResultCodec, UnaryOperator)} does. */
     public <R> void serve(GroupId group, RaftNode<SessionReply<R>> node, ResultCodec<R> codec) {
         serve(group, node, codec, query -> {
-            throw new UnsupportedOperationException("This group has no queries. Pass them to RemoteServer.serve");
+            throw new UnsupportedOperationException(
+                    "This group has no queries. Pass them to RemoteServer.serve, or implement Queryable");
         });
     }
 
@@ -125,6 +128,20 @@ public final class RemoteServer implements AutoCloseable {
                     "Cannot serve group " + group + ": this server is for one node. Use RemoteServer.forHost");
         }
         context.services.add(group, requests);
+    }
+
+    /**
+     * Returns a factory whose groups this server serves, whenever they start. Pass it to the builder of the host. A
+     * state machine that is {@link Queryable} answers the reads.
+     *
+     * @param machines creates {@link SessionStateMachine}s
+     */
+    public <R> StateMachineFactory<SessionReply<R>> serving(StateMachineFactory<SessionReply<R>> machines) {
+        if (!context.forHost) {
+            throw new IllegalStateException(
+                    "Cannot serve a host: this server is for one node. Use RemoteServer.forHost");
+        }
+        return new ServingFactory<>(this, requireNonNull(machines, "machines"));
     }
 
     /** Returns the address on which this server listens. */

@@ -1,54 +1,93 @@
 package io.jangada.spring;
 
+import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.api.ClusterId;
+import io.jangada.api.Witness;
 import io.jangada.core.config.Timing;
 import io.jangada.core.model.NodeId;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.transport.PeerTls;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /** Copies the properties to the builder of a node. Each error names its property. */
-record BuilderSettings(JangadaProperties properties, Jangada<?> builder) {
+record BuilderSettings(JangadaProperties properties) {
 
-    void apply() {
-        applyMembers();
-        builder.directory(path("directory", properties.directory(), "Set a folder that only this node uses"))
-                .cluster(new ClusterId(properties.cluster()))
-                .leaseReads(properties.leaseReads());
+    void applyTo(Jangada<?> builder) {
+        applyMembers(builder);
+        builder.directory(directory()).cluster(new ClusterId(properties.cluster()));
         if (properties.join()) {
             builder.join();
         }
         set("listen", properties.listen(), builder::listen);
+        set("timing", properties.timing(), times -> builder.timing(timing(times)));
+        set("tls", properties.tls(), files -> builder.tls(tls(files)));
+        applyToGroup(builder);
+    }
+
+    /** The groups of a host name their members when they are created. */
+    void applyTo(HostBuilder builder) {
+        if (properties.join()) {
+            throw invalid("join", true, "A host has no members. Omit it, and add the host to each group");
+        }
+        set("members." + self(), ownAddress(), text -> builder.self(NodeId.of(self()), text));
+        builder.directory(directory()).cluster(new ClusterId(properties.cluster()));
+        set("listen", properties.listen(), builder::listen);
+        set("timing", properties.timing(), times -> builder.timing(timing(times)));
+        set("tls", properties.tls(), files -> builder.tls(tls(files)));
+        // Finds invalid values now, and not when the first group starts.
+        applyToGroup(Jangada.builder(new Witness<>()));
+    }
+
+    void applyToGroup(Jangada<?> builder) {
+        builder.leaseReads(properties.leaseReads());
         set("request-timeout", properties.requestTimeout(), builder::requestTimeout);
         set("clock-drift-percent", properties.clockDriftPercent(), builder::clockDriftPercent);
         set("disk-reserve", properties.diskReserve().toBytes(), builder::diskReserve);
-        set("timing", properties.timing(), times -> builder.timing(timing(times)));
-        set("snapshots", properties.snapshots(), snapshots -> builder.snapshots(policy(snapshots)));
+        set("snapshots", properties.snapshots(), snapshots -> {
+            // The groups of a host have a default of their own.
+            if (!policy(snapshots).equals(SnapshotPolicy.DEFAULT)) {
+                builder.snapshots(policy(snapshots));
+            }
+        });
         set("snapshots.retained", properties.snapshots().retained(), builder::retainedSnapshots);
-        set("tls", properties.tls(), files -> builder.tls(tls(files)));
     }
 
-    private void applyMembers() {
+    private Path directory() {
+        return path("directory", properties.directory(), "Set a folder that only this node uses");
+    }
+
+    private long self() {
         Long self = properties.id();
-        Map<Long, String> members = properties.members();
         if (self == null) {
             throw invalid("id", null, "It is missing. Set the number of this node, as in jangada.id=1");
         }
-        if (members == null || !members.containsKey(self)) {
-            throw invalid("members." + self, null, "It is missing. Set the address of this node, as in 10.0.0.1:7000");
+        return self;
+    }
+
+    private String ownAddress() {
+        String address = members().get(self());
+        if (address == null) {
+            throw invalid(
+                    "members." + self(), null, "It is missing. Set the address of this node, as in 10.0.0.1:7000");
         }
-        members.forEach((id, address) -> set("members." + id, address, text -> {
-            if (id.equals(self)) {
-                builder.self(NodeId.of(id), text);
-            } else {
-                builder.peer(NodeId.of(id), text);
-            }
-        }));
+        return address;
+    }
+
+    private Map<Long, String> members() {
+        return Objects.requireNonNullElse(properties.members(), Map.of());
+    }
+
+    private void applyMembers(Jangada<?> builder) {
+        set("members." + self(), ownAddress(), text -> builder.self(NodeId.of(self()), text));
+        members()
+                .forEach((id, address) ->
+                        set("members." + id, id == self() ? null : address, text -> builder.peer(NodeId.of(id), text)));
     }
 
     static Timing timing(JangadaProperties.Times times) {

@@ -1,10 +1,15 @@
 package io.jangada.spring;
 
+import io.jangada.HostBuilder;
 import io.jangada.Jangada;
+import io.jangada.RaftHost;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.api.StateMachineFactory;
+import io.jangada.micrometer.HostMetrics;
 import io.jangada.micrometer.JangadaMetrics;
 import java.io.IOException;
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -17,7 +22,8 @@ import org.springframework.context.annotation.Configuration;
 
 /**
  * Starts a {@link RaftNode} for the {@link StateMachine} bean of an application, with the properties {@code jangada.*}.
- * Adds metrics and a graceful shutdown, also to a node that the application defines.
+ * Adds metrics and a graceful shutdown, also to a node that the application defines. For a {@link StateMachineFactory}
+ * bean, it starts a {@link RaftHost} instead.
  */
 @AutoConfiguration
 @ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
@@ -33,14 +39,53 @@ public final class JangadaAutoConfiguration {
     /** Spring closes the node after the beans that use it, and before the state machine. */
     @Bean
     @ConditionalOnBean(StateMachine.class)
-    @ConditionalOnMissingBean(RaftNode.class)
+    @ConditionalOnMissingBean({RaftNode.class, StateMachineFactory.class})
     <R> RaftNode<R> jangadaNode(
             StateMachine<R> replicated, JangadaProperties properties, ObjectProvider<JangadaCustomizer> customizers)
             throws IOException {
         Jangada<R> builder = Jangada.builder(replicated);
-        new BuilderSettings(properties, builder).apply();
+        new BuilderSettings(properties).applyTo(builder);
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.start();
+    }
+
+    /** Closing the host drains it. */
+    @Bean
+    @ConditionalOnBean(StateMachineFactory.class)
+    @ConditionalOnMissingBean(RaftHost.class)
+    RaftHost jangadaHost(
+            StateMachineFactory<?> machines,
+            JangadaProperties properties,
+            ObjectProvider<JangadaCustomizer> customizers)
+            throws IOException {
+        BuilderSettings settings = new BuilderSettings(properties);
+        List<JangadaCustomizer> changes = customizers.orderedStream().toList();
+        HostBuilder builder = RaftHost.builder().stateMachines(machines, (group, node) -> {
+            settings.applyToGroup(node);
+            changes.forEach(customizer -> customizer.customize(node));
+        });
+        settings.applyTo(builder);
+        return builder.start();
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftHost.class)
+    @ConditionalOnMissingBean
+    HostMetrics jangadaHostMetrics(RaftHost host) {
+        return new HostMetrics(host::status);
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftNode.class)
+    NodeHealth.Source jangadaNodeHealth(RaftNode<?> node) {
+        return () -> NodeHealth.of(node.status());
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RaftHost.class)
+    @ConditionalOnMissingBean(RaftNode.class)
+    NodeHealth.Source jangadaHostHealth(RaftHost host) {
+        return () -> NodeHealth.of(host.status().groups(), host.groups().size());
     }
 
     @Bean

@@ -1,6 +1,5 @@
 package io.jangada.spring;
 
-import io.jangada.api.RaftNode;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -13,10 +12,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
-/** Adds the health indicator {@code jangada} if the application has a node and the health classes of Spring Boot. */
+/**
+ * Adds the health indicator {@code jangada} if the application has a node or host, and the health classes of Spring
+ * Boot.
+ */
 @AutoConfiguration(after = JangadaAutoConfiguration.class)
 @ConditionalOnProperty(name = "jangada.enabled", havingValue = "true", matchIfMissing = true)
-@ConditionalOnSingleCandidate(RaftNode.class)
+@ConditionalOnSingleCandidate(type = "io.jangada.spring.NodeHealth$Source")
 public final class JangadaHealthAutoConfiguration {
     private static final String BEAN = "jangadaHealthIndicator";
     private static final String BOOT_3 = "org.springframework.boot.actuate.health.HealthIndicator";
@@ -30,9 +32,9 @@ public final class JangadaHealthAutoConfiguration {
     static final class Boot4Indicator {
         @Bean(BEAN)
         @ConditionalOnMissingBean(name = BEAN)
-        HealthIndicator indicator(RaftNode<?> node) {
+        HealthIndicator indicator(NodeHealth.Source source) {
             return () -> {
-                NodeHealth health = NodeHealth.of(node.status());
+                NodeHealth health = source.current();
                 return Health.status(health.status())
                         .withDetails(health.details())
                         .build();
@@ -47,9 +49,9 @@ public final class JangadaHealthAutoConfiguration {
     static final class Boot3Indicator {
         @Bean(BEAN)
         @ConditionalOnMissingBean(name = BEAN)
-        org.springframework.boot.actuate.health.HealthIndicator indicator(RaftNode<?> node) {
+        org.springframework.boot.actuate.health.HealthIndicator indicator(NodeHealth.Source source) {
             return () -> {
-                NodeHealth health = NodeHealth.of(node.status());
+                NodeHealth health = source.current();
                 return org.springframework.boot.actuate.health.Health.status(health.status())
                         .withDetails(health.details())
                         .build();

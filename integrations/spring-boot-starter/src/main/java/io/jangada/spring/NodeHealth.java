@@ -1,5 +1,6 @@
 package io.jangada.spring;
 
+import io.jangada.api.HostStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
 import java.util.LinkedHashMap;
@@ -12,6 +13,25 @@ import java.util.Map;
  * @param details the reason, if the node is not up, and its state
  */
 record NodeHealth(String status, Map<String, Object> details) {
+
+    interface Source {
+        NodeHealth current();
+    }
+
+    /** One group without a leader must not take the host out of service for all others. */
+    static NodeHealth of(HostStatus.Groups groups, int stored) {
+        boolean down = stored > 0 && groups.leaderless() == groups.running();
+        Map<String, Object> details = new LinkedHashMap<>();
+        if (down) {
+            details.put(
+                    "reason",
+                    "No group of this host runs with a leader. Check its log, and that it reaches the other hosts");
+        }
+        details.put("running", groups.running());
+        details.put("leaderless", groups.leaderless());
+        details.put("failed", Math.max(0, stored - groups.running()));
+        return new NodeHealth(down ? "DOWN" : "UP", details);
+    }
 
     static NodeHealth of(NodeStatus status) {
         RaftStatus raft = status.raft();

@@ -43,8 +43,9 @@ class JangadaPropertiesTest {
         "tls.certificate, n1.crt, tls.key, all three files"
     })
     void anErrorNamesThePropertyAndTheRemedy(String name, String value, String reported, String remedy) {
-        BuilderSettings settings = new BuilderSettings(bind(name, value), Jangada.builder(new StarterTest.Counter()));
-        assertThatThrownBy(settings::apply).hasMessageContainingAll("jangada." + reported + " ", remedy);
+        BuilderSettings settings = new BuilderSettings(bind(name, value));
+        assertThatThrownBy(() -> settings.applyTo(Jangada.builder(new StarterTest.Counter())))
+                .hasMessageContainingAll("jangada." + reported + " ", remedy);
     }
 
     @Test

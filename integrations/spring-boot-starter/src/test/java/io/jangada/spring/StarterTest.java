@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.api.StateMachineFactory;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
@@ -100,6 +103,36 @@ class StarterTest {
                     .self(NodeId.of(7), "127.0.0.1:0")
                     .inMemory()
                     .start();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithHost {
+        @Bean
+        StateMachineFactory<String> counters() {
+            return group -> new Counter();
+        }
+    }
+
+    @Test
+    void aFactoryGetsAHostThatRestartsItsGroups() throws IOException {
+        for (int run = 1; run <= 2; run++) {
+            try (var application = start(WithHost.class)) {
+                RaftHost host = application.getBean(RaftHost.class);
+                RaftNode<?> node = run == 1
+                        ? host.group(GroupId.FIRST).start()
+                        : host.node(GroupId.FIRST).orElseThrow();
+                assertThat(node.propose(new byte[1]).join()).isEqualTo("" + run);
+                assertThat(node.settings().requestTimeout()).isEqualTo(Duration.ofMinutes(1));
+                assertThat(application.getBeanNamesForType(RaftNode.class)).isEmpty();
+                assertThat(health(application).getDetails()).containsEntry("running", 1);
+                assertThat(application
+                                .getBean(MeterRegistry.class)
+                                .get("jangada.host.groups.running")
+                                .gauge()
+                                .value())
+                        .isEqualTo(1);
+            }
         }
     }
 

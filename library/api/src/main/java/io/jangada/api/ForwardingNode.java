@@ -107,6 +107,11 @@ public abstract class ForwardingNode<R> implements RaftNode<R> {
     }
 
     @Override
+    public Optional<SnapshotMeta> newestSnapshot() {
+        return node.newestSnapshot();
+    }
+
+    @Override
     public InputStream exportSnapshot(SnapshotMeta snapshot) {
         return node.exportSnapshot(snapshot);
     }

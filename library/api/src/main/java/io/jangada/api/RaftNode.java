@@ -189,6 +189,11 @@ public interface RaftNode<R> extends AutoCloseable {
      */
     CompletableFuture<SnapshotMeta> takeSnapshot();
 
+    /** Returns the newest snapshot of this node; empty if it has none, or if this class of nodes does not report it. */
+    default Optional<SnapshotMeta> newestSnapshot() {
+        return Optional.empty();
+    }
+
     /**
      * Returns a snapshot of this node as a stream, which does not depend on its folder and group. A new group can start
      * from it (see {@code io.jangada.storage.NodeFolder}), and {@link #restoreSnapshot} reads it.

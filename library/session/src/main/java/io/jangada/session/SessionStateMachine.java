@@ -329,6 +329,20 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
         return inner;
     }
 
+    /** Returns the codec of the results. */
+    public ResultCodec<R> codec() {
+        return codec;
+    }
+
+    /**
+     * Returns the first state of a new group: no sessions, and this state of the wrapped state machine.
+     *
+     * @param limits the initial limits of that group
+     */
+    public static StateSnapshot withoutSessions(StateSnapshot state, SessionLimits limits) {
+        return new SessionSnapshot(limits, new SessionTable(limits, 0), state, true);
+    }
+
     /** Returns the number of sessions. */
     public int sessionCount() {
         return table.size();

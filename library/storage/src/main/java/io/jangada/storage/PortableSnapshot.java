@@ -3,20 +3,30 @@ package io.jangada.storage;
 import static io.jangada.storage.snapshot.ExportedContent.damaged;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.PrivateFiles;
 import io.jangada.api.spi.Backup;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.format.Checksum;
 import io.jangada.storage.snapshot.ExportedContent;
+import io.jangada.storage.snapshot.SnapshotFingerprint;
+import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +60,32 @@ public final class PortableSnapshot {
     public static InputStream export(SnapshotStore store, SnapshotMeta snapshot) {
         requireNonNull(store, "store");
         return new Exported(store, snapshot, header(requireNonNull(snapshot, "snapshot")));
+    }
+
+    /**
+     * Writes a state as an exported snapshot, from which a new group can start. Equal states give equal files.
+     *
+     * @param state its {@link StateSnapshot#writeTo} provides the bytes that a state machine restores. It is not closed
+     * @param file is created or replaced
+     */
+    public static void write(StateSnapshot state, Path file) throws IOException {
+        MembershipAt none = new MembershipAt(0, Membership.NONE);
+        byte[] placeholder = header(new SnapshotMeta(1, 1, none, 0, 0));
+        try (OutputStream out = new BufferedOutputStream(PrivateFiles.replace(file))) {
+            out.write(placeholder);
+            state.writeTo(out);
+        }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            SnapshotFingerprint fingerprint = new SnapshotFingerprint();
+            ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+            channel.position(placeholder.length);
+            while (channel.read(piece.clear()) >= 0) {
+                fingerprint.update(piece.flip());
+            }
+            long sizeBytes = channel.size() - placeholder.length;
+            Channels.newOutputStream(channel.position(0))
+                    .write(header(new SnapshotMeta(1, 1, none, sizeBytes, fingerprint.value())));
+        }
     }
 
     private static byte[] header(SnapshotMeta snapshot) {

@@ -5,10 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
+import io.jangada.session.DurableStateMachine;
+import java.io.Closeable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * The checks that an implementation of a port must pass. Works with any test framework. Immutable.
@@ -47,6 +51,21 @@ public final class ConformanceSuite {
     /** Returns the suite for an executor. The caller shuts the executor down afterwards. */
     public static ConformanceSuite forExecutor(Executor executor) {
         return new ConformanceSuite(new ExecutorChecks(requireNonNull(executor, "executor")).all());
+    }
+
+    /**
+     * Returns the suite for a state machine with durable storage. Closing it must keep its last batch.
+     *
+     * @param commands returns a command that changes the state, for each number from 1 on
+     * @param state returns the whole data of a state machine, as a value with {@code equals}
+     */
+    public static <M extends DurableStateMachine<?> & Closeable> ConformanceSuite forDurableStateMachine(
+            StoreFixture<M> fixture, IntFunction<byte[]> commands, Function<M, ?> state) {
+        return new ConformanceSuite(new MachineChecks<>(
+                        requireNonNull(fixture, "fixture"),
+                        requireNonNull(commands, "commands"),
+                        requireNonNull(state, "state"))
+                .all());
     }
 
     /** Returns this suite with another time limit for each check. The default is one minute. */

@@ -1,0 +1,23 @@
+package io.jangada.api.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.jangada.api.GroupId;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import java.util.Collection;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** The {@linkplain Membership#identity identity} of a group that starts from a backup. */
+public final class FirstIdentity {
+    private FirstIdentity() {}
+
+    /** Returns a number other than 0. It must stay the same in all releases, because each member computes it. */
+    public static long of(SnapshotMeta backup, GroupId group, Collection<NodeId> members) {
+        String facts = backup.fingerprint() + " " + backup.index() + " " + backup.term() + " " + group + " "
+                + new TreeSet<>(members);
+        return UUID.nameUUIDFromBytes(facts.getBytes(UTF_8)).getLeastSignificantBits();
+    }
+}

@@ -1,0 +1,76 @@
+package io.jangada;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.internal.FirstIdentity;
+import io.jangada.core.model.Membership;
+import io.jangada.storage.LogIdentity;
+import io.jangada.storage.NodeFolder;
+import io.jangada.storage.PortableSnapshot;
+import io.jangada.storage.disk.RealDisk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Starts a new group from a backup. The identity of the group is derived from the backup, so members that have started
+ * from different states never exchange entries.
+ */
+final class InitialState {
+    private InitialState() {}
+
+    /** Fills an empty folder from the backup, or requires that an earlier start has done so. Then opens the stores. */
+    static StoreSettings.Stores open(
+            Path backup,
+            NodeSettings settings,
+            StoreSettings stores,
+            StoreOwner owner,
+            StateMachine<?> machine,
+            Resources opened)
+            throws IOException {
+        Membership first = settings.initialMembership();
+        if (!first.isMember(owner.node())
+                || stores.customLog != null
+                || stores.customSnapshots != null
+                || !(stores.folder(owner) instanceof RealDisk folder)) {
+            throw new IllegalStateException("Cannot use initialState() with join(), inMemory() or custom"
+                    + " stores. Name the first members, and use a folder");
+        }
+        Membership members = new Membership(
+                first.voters(),
+                first.learners(),
+                first.outgoing(),
+                first.promotions(),
+                first.info(),
+                identity(backup, first, owner));
+        if (folder.list().isEmpty()) {
+            if (machine.lastApplied() != 0) {
+                throw new IOException(
+                        "Cannot start from " + backup + ": the state machine has data. Start it with empty storage");
+            }
+            try (InputStream in = Files.newInputStream(backup)) {
+                NodeFolder.at(Path.of(folder.location()))
+                        .create(new LogIdentity(owner.cluster(), owner.node()), members, in);
+            }
+        }
+        StoreSettings.Stores result = stores.open(owner, machine::lastApplied, opened);
+        long stored = result.snapshots()
+                .newest()
+                .or(result.snapshots()::damaged)
+                .map(snapshot -> snapshot.membership().membership().identity())
+                .orElse(0L);
+        if (stored != members.identity()) {
+            throw new IOException("Cannot start from " + backup + ": " + folder.location()
+                    + " has a group that has started from another state or with other"
+                    + " members. Use an unused group id or an empty folder");
+        }
+        settings.membership = members;
+        return result;
+    }
+
+    private static long identity(Path backup, Membership members, StoreOwner owner) throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            return FirstIdentity.of(PortableSnapshot.open(in).meta(), owner.group(), members.members());
+        }
+    }
+}
