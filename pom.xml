@@ -31,6 +31,8 @@
     <module>examples</module>
     <module>testing/testkit</module>
     <module>integrations/remote</module>
+    <module>integrations/admin</module>
+    <module>integrations/rocksdb</module>
     <module>integrations/spring-boot-starter</module>
     <module>server/kv</module>
     <module>server/etcd-proto</module>

@@ -88,6 +88,16 @@
       </dependency>
       <dependency>
         <groupId>io.jangada</groupId>
+        <artifactId>jangada-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
+        <artifactId>jangada-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jangada</groupId>
         <artifactId>jangada-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -30,6 +30,14 @@
       <artifactId>jangada-remote</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-admin</artifactId>
+    </dependency>
+    <dependency>
       <!-- Optional, so that jangada-verify, which checks these classes, does not get a second SLF4J provider. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

@@ -38,6 +38,14 @@
       <artifactId>jangada-remote</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-admin</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only its class files are checked. Spring stays off the class path of the servers that tests start. -->
       <groupId>io.jangada</groupId>
       <artifactId>jangada-spring-boot-starter</artifactId>

@@ -10,9 +10,11 @@ module io.jangada.api {
     exports io.jangada.api.error;
     exports io.jangada.api.internal to
             io.jangada,
+            io.jangada.admin,
             io.jangada.kv,
             io.jangada.node,
             io.jangada.remote,
+            io.jangada.rocksdb,
             io.jangada.server,
             io.jangada.session,
             io.jangada.storage,

@@ -15,11 +15,13 @@ module io.jangada.transport {
     exports io.jangada.transport;
     exports io.jangada.transport.address to
             io.jangada,
+            io.jangada.admin,
             io.jangada.remote,
             io.jangada.server;
     exports io.jangada.transport.netty to
             io.jangada.remote;
     exports io.jangada.transport.tls to
+            io.jangada.admin,
             io.jangada.remote,
             io.jangada.server;
     exports io.jangada.transport.x509 to

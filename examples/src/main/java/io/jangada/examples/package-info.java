@@ -1,8 +1,8 @@
 /**
  * Small programs that replicate a state machine. Copy one and change it.
  *
- * <p>Each program except {@link io.jangada.examples.ShardedStore} is one node. Start it once for each node of the
- * group, with the number of the node and the addresses of all nodes, the same on each:
+ * <p>Each program except {@link io.jangada.examples.LedgerHost} is one node. Start it once for each node of the group,
+ * with the number of the node and the addresses of all nodes, the same on each:
  *
  * <pre>{@code
  * Counter 1 127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.cli.dev.DevCommand;
+import io.jangada.cli.group.GroupCommand;
+import io.jangada.cli.group.HostCommand;
 import io.jangada.cli.lab.LabCommand;
 import io.jangada.cli.offline.RecoverCommand;
 import io.jangada.cli.output.StandardOutput;
@@ -85,6 +87,8 @@ public final class Main {
         line.addSubcommand("recover", new RecoverCommand());
         line.addSubcommand("snapshot", SnapshotCommand.commandLine());
         line.addSubcommand("log", new LogCommand());
+        line.addSubcommand("group", GroupCommand.commandLine());
+        line.addSubcommand("host", HostCommand.commandLine());
         line.addSubcommand("certs", new CertsCommand());
         line.addSubcommand(
                 "bench",

@@ -20,6 +20,8 @@ enum HouseModule {
     BUNDLE("io.jangada"),
     MICROMETER("io.jangada.micrometer"),
     REMOTE("io.jangada.remote"),
+    ADMIN("io.jangada.admin"),
+    ROCKSDB("io.jangada.rocksdb"),
     SPRING("io.jangada.spring"),
     EXAMPLES("io.jangada.examples"),
     TESTKIT("io.jangada.testkit"),
@@ -52,12 +54,15 @@ enum HouseModule {
             case KV -> EnumSet.of(CORE, API, STORAGE);
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
+            case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
+            case ROCKSDB -> EnumSet.of(CORE, API, SESSION);
             case SPRING -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER);
-            case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE);
+            case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE, ADMIN, ROCKSDB);
             case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case SERVER -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, ETCD);
             case EMBEDDED -> EnumSet.of(SERVER);
-            case CLI -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, ETCD, SERVER, TESTKIT);
+            case CLI ->
+                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, ETCD, SERVER, TESTKIT, ADMIN);
         };
     }
 

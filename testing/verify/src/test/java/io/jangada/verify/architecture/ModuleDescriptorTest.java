@@ -47,6 +47,8 @@ final class ModuleDescriptorTest {
             requires("io.jangada", "api", "node", "storage", "transport", "session"),
             requires("io.jangada.micrometer", "api"),
             requires("io.jangada.remote", "api", "transport", "session"),
+            Map.entry("io.jangada.admin", Set.of("io.jangada")),
+            requires("io.jangada.rocksdb", "api", "session"),
             Map.entry("io.jangada.spring", Set.of("io.jangada", "io.jangada.micrometer")),
             Map.entry(
                     "io.jangada.testkit",
@@ -100,7 +102,9 @@ final class ModuleDescriptorTest {
     void onlyWhatUsersNeedIsExported() {
         EXPORTS.forEach((name, exports) ->
                 assertThat(exports(name)).as("exports of %s", name).isEqualTo(exports));
-        assertThat(exports("io.jangada.node")).containsExactly("io.jangada.node");
+        for (String name : Set.of("io.jangada.node", "io.jangada.admin", "io.jangada.rocksdb")) {
+            assertThat(exports(name)).containsExactly(name);
+        }
     }
 
     @Test

@@ -46,7 +46,7 @@ final class ReproducibleBuildTest {
                         "-B",
                         "-Prelease",
                         "-pl",
-                        ":jangada-cli,:jangada-embedded,:jangada-remote,:jangada-spring-boot-starter",
+                        ":jangada-cli,:jangada-embedded,:jangada-remote,:jangada-rocksdb,:jangada-spring-boot-starter",
                         "-am",
                         "verify",
                         "-Dgpg.skip",

@@ -30,6 +30,7 @@ final class SnippetsTest {
     private static final Pattern MEMBERS = Pattern.compile("\\s*(?:static|private|public) ");
     private static final String IMPORTS = Stream.of(
                     "io.jangada",
+                    "io.jangada.admin",
                     "io.jangada.api",
                     "io.jangada.core.config",
                     "io.jangada.core.model",
@@ -37,6 +38,7 @@ final class SnippetsTest {
                     "io.jangada.micrometer",
                     "io.jangada.node",
                     "io.jangada.remote",
+                    "io.jangada.rocksdb",
                     "io.jangada.session",
                     "io.jangada.storage",
                     "io.jangada.testkit.conformance",

@@ -1,0 +1,319 @@
+package io.jangada.admin;
+
+import io.jangada.Jangada;
+import io.jangada.RaftHost;
+import io.jangada.admin.AdminWire.Action;
+import io.jangada.admin.AdminWire.Reply;
+import io.jangada.admin.AdminWire.Request;
+import io.jangada.admin.AdminWire.Step;
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StorageSpace;
+import io.jangada.api.error.ChangeRefusedException;
+import io.jangada.api.error.RaftException;
+import io.jangada.api.error.SnapshotFailedException;
+import io.jangada.api.error.TransferFailedException;
+import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.SafeText;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes the calls at one host or one single node. Each can be repeated. */
+record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
+    /** The longest time of a call that writes a whole state. */
+    static final Duration LONG_CALL = Duration.ofHours(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+    /** A change continues after this time, and the caller asks for the members. */
+    private static final Duration STEP = Duration.ofSeconds(5);
+
+    private static final Set<Action> ONLY_READS = Set.of(Action.STATUS, Action.MEMBERS, Action.CHECK_CREATE);
+    private static final MembershipAt NO_MEMBERS = new MembershipAt(0, Membership.NONE);
+    private static final String DONE = "done";
+
+    void answer(Request request, String caller, AdminConnection connection) throws IOException {
+        Object value;
+        try {
+            if (request.action() == null || request.group() == null) {
+                throw new AdminException("This release does not know the call. Upgrade the server", false);
+            }
+            if (!ONLY_READS.contains(request.action())) {
+                LOG.info("administration by {}: {}", SafeText.escape(caller), SafeText.escape(request));
+            }
+            connection.allow(LONG_CALL);
+            value = execute(request, connection);
+        } catch (IOException | RuntimeException e) {
+            AdminWire.write(
+                    connection.out(),
+                    errorOf(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e));
+            return;
+        }
+        connection.allow(AdminWire.PATIENCE);
+        if (value instanceof InputStream backup) {
+            try (backup) {
+                AdminWire.write(connection.out(), Reply.of(DONE));
+                long unused = connection.copy(backup, connection.out(), Long.MAX_VALUE);
+            }
+        } else {
+            AdminWire.write(connection.out(), Reply.of(value));
+        }
+    }
+
+    private static Reply errorOf(Throwable failure) {
+        boolean passes = failure instanceof AdminException known && known.safeToRetry();
+        if (failure instanceof ChangeRefusedException refused) {
+            passes = switch (refused.reason()) {
+                case CHANGE_OPEN,
+                        NO_COMMIT_IN_TERM,
+                        INDEX_MISMATCH,
+                        LEARNER_BEHIND,
+                        TRANSFER_OPEN,
+                        CATCH_UP_FAILED,
+                        NO_QUORUM,
+                        WOULD_LOSE_QUORUM -> true;
+                default -> false;
+            };
+        } else if (failure instanceof RaftException) {
+            passes = !(failure instanceof SnapshotFailedException || failure instanceof TransferFailedException);
+        }
+        return new Reply(
+                FileErrors.explained(Objects.requireNonNullElse(failure.getMessage(), failure.toString()), failure),
+                passes,
+                null);
+    }
+
+    private Object execute(Request request, AdminConnection connection) throws IOException {
+        GroupId group = request.group();
+        return switch (request.action()) {
+            case STATUS -> report(group);
+            case MEMBERS -> members(node(group));
+            case CHANGE ->
+                node(group)
+                        .changeMembership(
+                                new MembershipChange(
+                                        request.steps().stream().map(Step::step).toList(),
+                                        request.number(),
+                                        request.force()),
+                                STEP)
+                        .join();
+            case TRANSFER ->
+                node(group).transferLeadership(request.node(), STEP).join();
+            case DRAIN -> drain();
+            case RESUME -> resume();
+            case SNAPSHOT -> snapshot(node(group));
+            case DOWNLOAD -> node(group).exportSnapshot(snapshot(node(group)));
+            case CHECK_CREATE -> checkCreate(group, request.number());
+            case CREATE -> create(request, connection);
+            case JOIN -> join(group);
+            case DELETE -> delete(group, request.number());
+        };
+    }
+
+    private RaftHost ownHost() {
+        if (host == null) {
+            throw new AdminException(
+                    "This is a single node. Only a RaftHost can create, move and delete replicas", false);
+        }
+        return host;
+    }
+
+    private RaftNode<?> node(GroupId group) {
+        return find(group).orElseThrow(() -> new AdminException("Group " + group + " does not run here", true));
+    }
+
+    private Optional<RaftNode<?>> find(GroupId group) {
+        return host != null
+                ? host.node(group)
+                : Optional.<RaftNode<?>>ofNullable(single).filter(only -> group.equals(GroupId.FIRST));
+    }
+
+    private HostReport report(GroupId wanted) throws IOException {
+        List<HostReport.Replica> replicas = (host == null ? List.of(GroupId.FIRST) : host.groups())
+                .stream()
+                        .filter(group -> wanted.equals(Request.NO_GROUP) || group.equals(wanted))
+                        .map(group -> find(group)
+                                .map(node -> replica(group, node))
+                                .orElse(new HostReport.Replica(
+                                        group, "STOPPED", NodeId.NONE, 0, NO_MEMBERS, 0, 0, 0, 0)))
+                        .toList();
+        if (host != null) {
+            return new HostReport(
+                    "", host.id(), host.address(), host.cluster(), host.isDraining(), host.usableBytes(), replicas);
+        }
+        NodeStatus status = node(GroupId.FIRST).status();
+        NodeId id = status.raft().self();
+        StorageSpace space = status.disk().space();
+        return new HostReport(
+                "",
+                id,
+                status.raft().currentMembership().infoOf(id).address(),
+                null,
+                false,
+                Math.max(0, space.usableBytes() - space.reserveBytes()),
+                replicas);
+    }
+
+    private static HostReport.Replica replica(GroupId group, RaftNode<?> node) {
+        NodeStatus status = node.status();
+        RaftStatus raft = status.raft();
+        return new HostReport.Replica(
+                group,
+                role(status),
+                raft.leader(),
+                raft.term(),
+                raft.membership(),
+                status.appliedIndex(),
+                Math.max(0, raft.commitIndex() - status.appliedIndex()),
+                node.newestSnapshot().map(SnapshotMeta::sizeBytes).orElse(0L),
+                raft.lastIndex() + 1 - raft.firstIndex());
+    }
+
+    private static String role(NodeStatus status) {
+        RaftStatus raft = status.raft();
+        if (status.health() != NodeStatus.Health.RUNNING) {
+            return status.health() == NodeStatus.Health.FAILED ? "FAILED" : "STOPPED";
+        } else if (status.removed()) {
+            return "REMOVED";
+        } else if (!raft.currentMembership().isMember(raft.self())) {
+            return "JOINING";
+        }
+        return raft.currentMembership().isLearner(raft.self())
+                ? "LEARNER"
+                : raft.role().name();
+    }
+
+    /** Returns a committed membership that includes each change that had finished before this call. */
+    private static MembershipAt members(RaftNode<?> node) {
+        node.readBarrier().join();
+        RaftStatus raft = node.status().raft();
+        if (raft.membership().index() > raft.commitIndex()
+                || raft.currentMembership().isJoint()) {
+            throw new AdminException("A change of the members is in progress", true);
+        }
+        return raft.membership();
+    }
+
+    /** Returns the groups that this side still leads. */
+    private List<GroupId> drain() {
+        if (host != null) {
+            return host.drain().join();
+        }
+        RaftNode<?> node = node(GroupId.FIRST);
+        node.transferLeadership(NodeId.NONE, STEP)
+                .handle((leader, failure) -> DONE)
+                .join();
+        return node.status().raft().leads() ? List.of(GroupId.FIRST) : List.of();
+    }
+
+    private String resume() {
+        if (host != null) {
+            host.resume();
+        }
+        return DONE;
+    }
+
+    private static SnapshotMeta snapshot(RaftNode<?> node) {
+        node.readBarrier().join();
+        return node.takeSnapshot().join();
+    }
+
+    private String checkCreate(GroupId group, long backupBytes) throws IOException {
+        RaftHost own = ownHost();
+        Jangada<?> unused = own.group(group);
+        if (own.hasRemoved(group)) {
+            throw new AdminException(
+                    "Group " + group + " was removed from this host, so the id"
+                            + " cannot name a new group. Use another id or host",
+                    false);
+        }
+        if (!own.groups().contains(group)) {
+            // The received file, the snapshot and the state machine each have a copy.
+            GroupSurvey.requireSpace(own.id(), own.usableBytes(), 3 * backupBytes);
+        }
+        return DONE;
+    }
+
+    private String create(Request request, AdminConnection connection) throws IOException {
+        GroupId group = request.group();
+        checkCreate(group, request.number());
+        Map<NodeId, MemberInfo> voters = request.steps().stream().collect(Collectors.toMap(Step::node, Step::info));
+        Jangada<?> builder = ownHost().group(group).membership(Membership.ofVoters(voters));
+        if (request.number() < 0) {
+            return start(builder);
+        }
+        Path file = Files.createTempFile("jangada-backup", null);
+        try {
+            try (OutputStream out = Files.newOutputStream(file)) {
+                long unused = connection.copy(connection.in(), out, request.number());
+            }
+            connection.allow(LONG_CALL);
+            return awaitState(builder.initialState(file).start());
+        } finally {
+            Files.delete(file);
+        }
+    }
+
+    /** Returns when the state machine has accepted the backup. */
+    private static String awaitState(RaftNode<?> node) {
+        NodeStatus status = Repetitions.within(LONG_CALL, () -> {
+            NodeStatus now = node.status();
+            if (now.health() == NodeStatus.Health.RUNNING && now.appliedIndex() == 0) {
+                throw new AdminException("The state machine has not restored the backup yet", true);
+            }
+            return now;
+        });
+        if (status.health() != NodeStatus.Health.RUNNING) {
+            throw new AdminException(
+                    "The state machine cannot restore the backup: " + status.failure()
+                            + ". Correct the program and restart the host. Or remove the group, and use another id",
+                    false);
+        }
+        return DONE;
+    }
+
+    private String join(GroupId group) throws IOException {
+        return ownHost().node(group).isPresent()
+                ? DONE
+                : start(ownHost().group(group).join());
+    }
+
+    private static String start(Jangada<?> builder) throws IOException {
+        RaftNode<?> unused = builder.start();
+        return DONE;
+    }
+
+    /** @param index that of a committed membership without this host; −1 if the whole group is deleted */
+    private String delete(GroupId group, long index) throws IOException {
+        RaftHost own = ownHost();
+        MembershipAt known =
+                own.node(group).map(node -> node.status().raft().membership()).orElse(NO_MEMBERS);
+        if (index >= 0 && known.index() > index && known.membership().isMember(own.id())) {
+            throw new AdminException("Group " + group + " has added this host meanwhile, so its replica stays", true);
+        }
+        own.remove(group);
+        return DONE;
+    }
+}

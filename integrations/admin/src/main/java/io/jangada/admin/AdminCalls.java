@@ -1,0 +1,99 @@
+package io.jangada.admin;
+
+import io.jangada.admin.AdminWire.Reply;
+import io.jangada.admin.AdminWire.Request;
+import io.jangada.api.internal.SafeText;
+import io.jangada.transport.address.HostAndPort;
+import io.jangada.transport.tls.TlsCredentials;
+import io.jangada.transport.tls.TlsFailure;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/** Sends single calls to servers. Each failure is an {@link AdminException} that names the endpoint. */
+record AdminCalls(@Nullable TlsCredentials credentials) {
+    private static final int CONNECT_MILLIS = 5_000;
+    private static final int MAX_GREETING_BYTES = 100;
+    private static final int MAX_REPLY_BYTES = 64 << 20;
+
+    interface Download {
+        void read(InputStream backup) throws IOException;
+    }
+
+    Reply call(String endpoint, Request request) {
+        return call(endpoint, request, null, nothing -> {});
+    }
+
+    Reply call(String endpoint, Request request, @Nullable Path upload, Download download) {
+        String step = "Cannot reach " + endpoint + ": ";
+        String remedy = ". Check that the program runs, and that its AdminServer listens there";
+        boolean passes = true;
+        try (Socket plain = new Socket()) {
+            InetSocketAddress address = AdminWire.address(endpoint);
+            plain.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
+            plain.setTcpNoDelay(true);
+            plain.setSoTimeout(CONNECT_MILLIS);
+            step = "Cannot use " + endpoint + ": ";
+            remedy = ". Check that this is the port of an AdminServer, and that both sides use TLS or neither";
+            Socket socket = secured(plain, address);
+            InputStream in = new BufferedInputStream(socket.getInputStream());
+            if (!AdminWire.readLine(in, MAX_GREETING_BYTES).equals(AdminWire.GREETING)) {
+                passes = false;
+                throw new IOException("it speaks another protocol");
+            }
+            step = "The call to " + endpoint + " broke off: ";
+            remedy = ". It may have had an effect. Repeat it";
+            plain.setSoTimeout((int) patience(request).toMillis());
+            AdminWire.write(socket.getOutputStream(), request);
+            if (upload != null) {
+                Files.copy(upload, socket.getOutputStream());
+            }
+            Reply reply = AdminWire.read(in, MAX_REPLY_BYTES, Reply.class);
+            if (reply.error() != null) {
+                throw new AdminException(endpoint + ": " + SafeText.escape(reply.error()), reply.safeToRetry());
+            }
+            plain.setSoTimeout((int) AdminWire.PATIENCE.toMillis());
+            download.read(in);
+            return reply;
+        } catch (IOException e) {
+            TlsFailure tls = TlsFailure.of(e);
+            if (tls.kind() == TlsFailure.Kind.OTHER) {
+                String cause =
+                        e instanceof UnknownHostException ? "the name is unknown" : SafeText.escape(tls.detail());
+                throw new AdminException(step + cause + remedy, passes);
+            }
+            throw new AdminException(
+                    step + tls.explain("the caller") + ". Check the certificates and authorities of both sides", false);
+        }
+    }
+
+    private static Duration patience(Request request) {
+        return switch (request.action()) {
+            case SNAPSHOT, DOWNLOAD, CREATE, DELETE, DRAIN -> AdminActions.LONG_CALL;
+            default -> AdminWire.PATIENCE;
+        };
+    }
+
+    private Socket secured(Socket plain, InetSocketAddress address) throws IOException {
+        if (credentials == null) {
+            return plain;
+        }
+        SSLSocket secure = (SSLSocket) credentials
+                .context()
+                .getSocketFactory()
+                .createSocket(plain, HostAndPort.withoutFinalDot(address.getHostString()), address.getPort(), false);
+        SSLParameters parameters = secure.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secure.setSSLParameters(parameters);
+        return secure;
+    }
+}

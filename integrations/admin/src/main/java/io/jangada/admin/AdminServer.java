@@ -1,0 +1,239 @@
+package io.jangada.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.RaftHost;
+import io.jangada.admin.AdminWire.Reply;
+import io.jangada.admin.AdminWire.Request;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.internal.SafeText;
+import io.jangada.transport.tls.CertificateText;
+import io.jangada.transport.tls.TlsFiles;
+import io.jangada.transport.tls.WatchedCredentials;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts the calls of a {@link GroupAdmin} and of the commands {@code jangada group} and {@code jangada host}.
+ *
+ * <pre>{@code
+ * AdminServer admin = AdminServer.forHost(host).start("127.0.0.1:7200");
+ * }</pre>
+ *
+ * <p>A caller can read and delete all data. So without {@linkplain Builder#tls TLS}, the server listens only on a
+ * loopback address. Thread-safe.
+ */
+public final class AdminServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final int MAX_CONNECTIONS = 64;
+    private static final int MAX_REQUEST_BYTES = 64 << 10;
+    private static final int CHECK_MILLIS = 1_000;
+
+    private final AdminActions actions;
+    private final ServerSocket port;
+    private final @Nullable WatchedCredentials credentials;
+    private final Set<String> administrators;
+    private final Set<AdminConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Thread acceptor = new Thread(this::accept, "jangada-admin");
+
+    private AdminServer(Builder settings, ServerSocket port, @Nullable WatchedCredentials credentials) {
+        this.actions = settings.actions;
+        this.administrators = settings.administrators;
+        this.port = port;
+        this.credentials = credentials;
+    }
+
+    /** Returns a builder for the server of a host. To create or move groups, the host needs a factory. */
+    public static Builder forHost(RaftHost host) {
+        return new Builder(new AdminActions(requireNonNull(host, "host"), null));
+    }
+
+    /** Returns a builder for the server of a single node. Callers see it as {@link GroupId#FIRST}. */
+    public static Builder forNode(RaftNode<?> node) {
+        return new Builder(new AdminActions(null, requireNonNull(node, "node")));
+    }
+
+    private void accept() {
+        while (!port.isClosed()) {
+            try {
+                connections.forEach(AdminConnection::closeIfLate);
+                begin(new AdminConnection(port.accept()));
+            } catch (SocketTimeoutException e) {
+                continue;
+            } catch (IOException e) {
+                if (!port.isClosed()) {
+                    LOG.warn("cannot accept a connection for administration on {}: {}", address(), e.toString());
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+                }
+            }
+        }
+        connections.forEach(AdminConnection::close);
+    }
+
+    private void begin(AdminConnection connection) {
+        // Silent connections must not lock the administrators out.
+        if (connections.size() >= MAX_CONNECTIONS) {
+            AdminConnection oldest = connections.stream()
+                    .filter(AdminConnection::isAnonymous)
+                    .min(Comparator.comparingLong(AdminConnection::deadlineNanos))
+                    .orElse(connection);
+            connections.remove(oldest);
+            oldest.close();
+        }
+        connections.add(connection);
+        Thread thread = new Thread(() -> serve(connection), "jangada-admin-call");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void serve(AdminConnection connection) {
+        try (connection) {
+            String caller = credentials == null
+                    ? "a local program"
+                    : nameOf(connection.acceptTls(credentials.current().context()));
+            AdminWire.write(connection.out(), AdminWire.GREETING);
+            Request request = AdminWire.read(connection.in(), MAX_REQUEST_BYTES, Request.class);
+            if (credentials == null || administrators.contains(caller)) {
+                connection.trust();
+                actions.answer(request, caller, connection);
+            } else {
+                String quoted = CertificateText.quoted(caller);
+                LOG.warn("rejected a call for administration: {} is not an administrator", quoted);
+                AdminWire.write(
+                        connection.out(),
+                        new Reply(
+                                "The certificate " + quoted
+                                        + " has no right to administer. Use one whose common name is"
+                                        + " among the administrators of the server",
+                                false,
+                                null));
+            }
+        } catch (IOException e) {
+            LOG.debug("a connection for administration has ended: {}", SafeText.escape(e));
+        } finally {
+            connections.remove(connection);
+        }
+    }
+
+    /** Returns the common name of a certificate; an empty text unless it has exactly one. */
+    private static String nameOf(X509Certificate certificate) {
+        try {
+            List<String> names = new LdapName(
+                            certificate.getSubjectX500Principal().getName())
+                    .getRdns().stream()
+                            .filter(part -> part.size() == 1 && part.getType().equalsIgnoreCase("CN"))
+                            .map(part -> String.valueOf(part.getValue()))
+                            .toList();
+            return names.size() == 1 ? names.get(0) : "";
+        } catch (InvalidNameException e) {
+            return "";
+        }
+    }
+
+    /** Returns the address on which this server listens. */
+    public InetSocketAddress address() {
+        return new InetSocketAddress(port.getInetAddress(), port.getLocalPort());
+    }
+
+    /** Closes the port and all connections, but no node. */
+    @Override
+    public void close() throws IOException {
+        if (credentials != null) {
+            credentials.close();
+        }
+        port.close();
+        try {
+            acceptor.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The settings of a server. Not thread-safe. */
+    public static final class Builder {
+        private final AdminActions actions;
+        private @Nullable TlsFiles files;
+        private Set<String> administrators = Set.of();
+
+        private Builder(AdminActions actions) {
+            this.actions = actions;
+        }
+
+        /**
+         * Requires TLS 1.3 with a client certificate. The PEM files are read again when they change.
+         *
+         * @param certificates the certificate of this server, valid for the host by which callers reach it
+         * @param authorities the authorities that sign the certificates of the callers
+         * @param names the common names of the certificates that may call, at least one
+         */
+        public Builder tls(Path certificates, Path key, Path authorities, Set<String> names) {
+            if (names.isEmpty() || names.stream().anyMatch(String::isBlank)) {
+                throw new IllegalArgumentException(
+                        "names is " + names + ". Name the certificate of each administrator");
+            }
+            administrators = Set.copyOf(names);
+            files = new TlsFiles(
+                    requireNonNull(certificates, "certificates"),
+                    requireNonNull(key, "key"),
+                    requireNonNull(authorities, "authorities"),
+                    null);
+            return this;
+        }
+
+        /**
+         * Starts the server.
+         *
+         * @param address the {@code host:port} to listen on. Port 0 selects a free port
+         * @throws IOException if the address or a TLS file cannot be used. The message says why and what to do
+         */
+        public AdminServer start(String address) throws IOException {
+            InetSocketAddress listen = AdminWire.address(address);
+            ServerSocket port = new ServerSocket();
+            try {
+                bind(port, listen);
+                AdminServer server = new AdminServer(
+                        this, port, files == null ? null : WatchedCredentials.open("administration", files));
+                server.acceptor.start();
+                return server;
+            } catch (Throwable e) {
+                port.close();
+                throw e;
+            }
+        }
+
+        private void bind(ServerSocket port, InetSocketAddress listen) throws IOException {
+            String failure =
+                    "Cannot listen for administration on " + listen.getHostString() + ":" + listen.getPort() + ": ";
+            InetSocketAddress resolved = new InetSocketAddress(listen.getHostString(), listen.getPort());
+            if (files == null
+                    && !resolved.isUnresolved()
+                    && !resolved.getAddress().isLoopbackAddress()) {
+                throw new IOException(
+                        failure + "anyone who reaches it could delete all data. Call tls(), or use 127.0.0.1");
+            }
+            try {
+                port.setReuseAddress(true);
+                port.setSoTimeout(CHECK_MILLIS);
+                port.bind(resolved);
+            } catch (IOException e) {
+                throw new IOException(failure + e.getMessage() + ". Use an address of this machine and a free port", e);
+            }
+        }
+    }
+}

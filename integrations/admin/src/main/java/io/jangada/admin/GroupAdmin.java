@@ -1,0 +1,245 @@
+package io.jangada.admin;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.admin.AdminWire.Action;
+import io.jangada.admin.AdminWire.Request;
+import io.jangada.admin.AdminWire.Step;
+import io.jangada.api.GroupId;
+import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.storage.PortableSnapshot;
+import io.jangada.transport.tls.TlsCredentials;
+import io.jangada.transport.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Administers groups through the {@link AdminServer}s of their hosts or nodes.
+ *
+ * <pre>{@code
+ * GroupAdmin admin = GroupAdmin.of(List.of("127.0.0.1:7201", "127.0.0.1:7202", "127.0.0.1:7203", "127.0.0.1:7204"));
+ * admin.move(new ReplicaMove(new GroupId(7), NodeId.of(2), NodeId.of(4)));
+ * }</pre>
+ *
+ * <p>All methods block, and fail with an {@link AdminException}. After a failure or a crash, repeat the call. An
+ * interrupt ends the waiting. Immutable; it keeps no connection.
+ */
+public final class GroupAdmin {
+    /** The time for an election or the restart of a host. */
+    static final Duration BRIEFLY = Duration.ofSeconds(10);
+
+    private final List<String> endpoints;
+    private final AdminCalls calls;
+    private final Duration timeout;
+
+    private GroupAdmin(List<String> endpoints, AdminCalls calls, Duration timeout) {
+        this.endpoints = endpoints;
+        this.calls = calls;
+        this.timeout = timeout;
+    }
+
+    /** Returns a client for these servers, as {@code host:port}. Name those of all hosts. */
+    public static GroupAdmin of(List<String> endpoints) {
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("endpoints is empty. Name the AdminServer of each host");
+        }
+        endpoints.forEach(AdminWire::address);
+        return new GroupAdmin(endpoints.stream().distinct().toList(), new AdminCalls(null), Duration.ofMinutes(10));
+    }
+
+    /**
+     * Returns a copy that uses TLS, with these PEM files.
+     *
+     * @param authorities the authorities that sign the certificates of the servers
+     * @throws IOException if a file cannot be used. The message says why and what to do
+     */
+    public GroupAdmin withTls(Path certificates, Path key, Path authorities) throws IOException {
+        TlsFiles files = new TlsFiles(certificates, key, requireNonNull(authorities, "authorities"), null);
+        return new GroupAdmin(endpoints, new AdminCalls(TlsCredentials.read(files)), timeout);
+    }
+
+    /** Returns a copy in which a new voter has this time to catch up. The default is ten minutes. */
+    public GroupAdmin withTimeout(Duration value) {
+        if (value.isNegative() || value.isZero()) {
+            throw new IllegalArgumentException("The timeout is " + value + "; it must be positive");
+        }
+        return new GroupAdmin(endpoints, calls, value);
+    }
+
+    private GroupSurvey survey(GroupId group) {
+        if (group.equals(Request.NO_GROUP)) {
+            throw new AdminException("Group 0 is reserved. Use another id", false);
+        }
+        return answered(GroupSurvey.take(calls, endpoints, group));
+    }
+
+    private GroupSurvey surveyAll() {
+        return answered(GroupSurvey.take(calls, endpoints, Request.NO_GROUP));
+    }
+
+    private static GroupSurvey answered(GroupSurvey survey) {
+        if (survey.hosts().isEmpty()) {
+            throw survey.missing("Cannot use any endpoint");
+        }
+        return survey;
+    }
+
+    /**
+     * Returns the hosts that answer, with their replicas, ordered by id. Fails if none does.
+     *
+     * @param silent gets the failure of each other endpoint
+     */
+    public List<HostReport> hosts(Consumer<AdminException> silent) {
+        GroupSurvey survey = surveyAll();
+        survey.failures().forEach(silent);
+        return survey.withLags();
+    }
+
+    /** Returns the committed members of a group. */
+    public MembershipAt members(GroupId group) {
+        return Repetitions.within(BRIEFLY, () -> survey(group).members());
+    }
+
+    /**
+     * Changes the members of a group, and returns them when all new voters vote. A host among the endpoints gets an
+     * empty replica before it is added, and loses its replica after it is removed. An added member without an address
+     * gets that of its endpoint.
+     */
+    public MembershipAt changeMembership(GroupId group, MembershipChange change) {
+        return new MemberChange(() -> survey(group), change).run(timeout);
+    }
+
+    /** Transfers the leadership to a voter, or to any with {@link NodeId#NONE}. Returns the new leader. */
+    public NodeId transferLeadership(GroupId group, NodeId target) {
+        Request request = new Request(Action.TRANSFER, group, requireNonNull(target, "target"), List.of(), -1, false);
+        return Repetitions.within(BRIEFLY, () -> survey(group).askGroup(request).as(NodeId.class));
+    }
+
+    /**
+     * Transfers the leaderships of a host, which keeps them away until {@link #resume} or its restart. A single node
+     * only transfers its leadership. Returns the groups that it still leads.
+     */
+    public List<GroupId> drain(NodeId host) {
+        return List.of(calls.call(surveyAll().host(host).endpoint(), Request.of(Action.DRAIN, Request.NO_GROUP))
+                .as(GroupId[].class));
+    }
+
+    /** Ends {@link #drain}. */
+    public void resume(NodeId host) {
+        calls.call(surveyAll().host(host).endpoint(), Request.of(Action.RESUME, Request.NO_GROUP));
+    }
+
+    /** Takes a snapshot on the leader, or on another member if the leader is not among the endpoints. */
+    public SnapshotMeta takeSnapshot(GroupId group) {
+        return Repetitions.within(
+                BRIEFLY,
+                () -> survey(group).askGroup(Request.of(Action.SNAPSHOT, group)).as(SnapshotMeta.class));
+    }
+
+    /** Writes a backup with every acknowledged command to a new file, which is verified and durable. */
+    public void download(GroupId group, Path file) {
+        if (Files.exists(file)) {
+            throw new AdminException(
+                    "Cannot download the backup to " + file + ": it exists. Choose another name, or delete it", false);
+        }
+        Request request = Request.of(Action.DOWNLOAD, group);
+        Repetitions.within(
+                BRIEFLY,
+                () -> calls.call(
+                        survey(group).holders().get(0).endpoint(),
+                        request,
+                        null,
+                        backup -> BackupFiles.store(backup, file)));
+    }
+
+    /** Creates an empty group whose voters are these hosts. Does nothing where it exists with these members. */
+    public void create(GroupId group, Collection<NodeId> hosts) {
+        create(group, hosts, null, -1);
+    }
+
+    /** Creates a group with the state of a backup. It is an error if the group exists with another first state. */
+    public void create(GroupId group, Collection<NodeId> hosts, Path backup) {
+        try {
+            create(group, hosts, backup, BackupFiles.verify(backup));
+        } catch (IOException e) {
+            throw BackupFiles.failure("Cannot use the backup " + backup, e);
+        }
+    }
+
+    /** Creates a group with a state that the program has exported. A repetition must write the same bytes. */
+    public void create(GroupId group, Collection<NodeId> hosts, StateSnapshot state) {
+        try {
+            Path file = Files.createTempFile("jangada-state", null);
+            try {
+                PortableSnapshot.write(state, file);
+                create(group, hosts, file);
+            } finally {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            throw BackupFiles.failure("Cannot write the state of group " + group, e);
+        }
+    }
+
+    private void create(GroupId group, Collection<NodeId> ids, @Nullable Path backup, long bytes) {
+        if (ids.isEmpty() || Set.copyOf(ids).size() != ids.size()) {
+            throw new AdminException(
+                    "Cannot create group " + group + " on the hosts " + ids + ". Name each once, and at least one",
+                    false);
+        }
+        GroupSurvey survey = survey(group).requireAll();
+        if (survey.hasOutgrown(Set.copyOf(ids), backup == null ? 0 : BackupFiles.identity(backup, group, ids))) {
+            return;
+        }
+        List<HostReport> hosts = new TreeSet<>(ids).stream().map(survey::host).toList();
+        List<Step> voters = hosts.stream()
+                .map(host -> Step.of(new MembershipStep.AddVoter(host.id(), MemberInfo.at(host.address()))))
+                .toList();
+        List<HostReport> missing =
+                hosts.stream().filter(host -> host.replica(group).isEmpty()).toList();
+        missing.forEach(host -> calls.call(host.endpoint(), Request.of(Action.CHECK_CREATE, group, voters, bytes)));
+        missing.forEach(host ->
+                calls.call(host.endpoint(), Request.of(Action.CREATE, group, voters, bytes), backup, nothing -> {}));
+    }
+
+    /** Deletes all replicas of a group with their data. Each endpoint must answer. The id cannot be used again. */
+    public void remove(GroupId group) {
+        survey(group)
+                .requireAll()
+                .holders()
+                .forEach(host -> calls.call(host.endpoint(), Request.of(Action.DELETE, group)));
+    }
+
+    /**
+     * Moves a replica, and deletes the old one. The group keeps its number of voters meanwhile. If the new replica
+     * fails or does not catch up in time, the move is undone. After a crash on any side, a repetition finishes or
+     * undoes it.
+     */
+    public void move(ReplicaMove move) {
+        new ReplicaMover(() -> survey(move.group()), move).run(timeout);
+    }
+
+    /** Returns the moves that take all replicas off a host. If it is lost, omit its endpoint. Changes nothing. */
+    public List<ReplicaMove> planEvacuation(NodeId host) {
+        return new MovePlan(surveyAll().requireAll()).evacuating(host);
+    }
+
+    /** Returns the moves after which all hosts that do not drain have about as many replicas. Changes nothing. */
+    public List<ReplicaMove> planBalance() {
+        return new MovePlan(surveyAll().requireAll()).balancing();
+    }
+}

@@ -1,0 +1,248 @@
+package io.jangada.admin;
+
+import io.jangada.admin.AdminWire.Action;
+import io.jangada.admin.AdminWire.Request;
+import io.jangada.admin.HostReport.Replica;
+import io.jangada.api.GroupId;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The reports of all endpoints at about one time, for one group or for all.
+ *
+ * @param failures those of the endpoints that have not answered
+ */
+record GroupSurvey(
+        AdminCalls calls, GroupId group, SortedMap<NodeId, HostReport> hosts, List<AdminException> failures) {
+    /** The snapshot and the state machine each have a copy of a state. */
+    static final int COPIES = 2;
+
+    static GroupSurvey take(AdminCalls calls, List<String> endpoints, GroupId group) {
+        SortedMap<NodeId, HostReport> hosts = new TreeMap<>();
+        List<AdminException> failures = new ArrayList<>();
+        for (String endpoint : endpoints) {
+            HostReport host;
+            try {
+                host = calls.call(endpoint, Request.of(Action.STATUS, group)).as(HostReport.class);
+            } catch (AdminException e) {
+                failures.add(e);
+                continue;
+            }
+            for (HostReport other : hosts.values()) {
+                if (other.id().equals(host.id()) || !Objects.equals(other.cluster(), host.cluster())) {
+                    throw new AdminException(
+                            other.endpoint() + " and " + endpoint
+                                    + " have the same id, or belong to different clusters."
+                                    + " Name each host of one cluster once",
+                            false);
+                }
+            }
+            hosts.put(host.id(), copy(host, endpoint, host.replicas()));
+        }
+        return new GroupSurvey(calls, group, hosts, failures);
+    }
+
+    private static HostReport copy(HostReport host, String endpoint, List<Replica> replicas) {
+        return new HostReport(
+                endpoint, host.id(), host.address(), host.cluster(), host.draining(), host.usableBytes(), replicas);
+    }
+
+    /** Returns the reports with the lag of each replica behind its whole group. */
+    List<HostReport> withLags() {
+        Map<GroupId, Long> committed = new HashMap<>();
+        hosts.values().forEach(host -> host.replicas()
+                .forEach(each -> committed.merge(each.group(), each.appliedIndex() + each.lag(), Math::max)));
+        Function<Replica, Replica> lagging = each -> new Replica(
+                each.group(),
+                each.role(),
+                each.leader(),
+                each.term(),
+                each.members(),
+                each.appliedIndex(),
+                committed.getOrDefault(each.group(), 0L) - each.appliedIndex(),
+                each.snapshotBytes(),
+                each.logEntries());
+        return hosts.values().stream()
+                .map(host -> copy(
+                        host,
+                        host.endpoint(),
+                        host.replicas().stream().map(lagging).toList()))
+                .toList();
+    }
+
+    /** Returns an exception for something that is missing. An endpoint that has not answered may have it. */
+    AdminException missing(String text) {
+        if (failures.isEmpty()) {
+            return new AdminException(
+                    text + ". Check the id (hexadecimal), and name the endpoints of all hosts", false);
+        }
+        String causes = failures.stream().map(AdminException::getMessage).collect(Collectors.joining(". "));
+        return new AdminException(text + ". " + causes, failures.stream().allMatch(AdminException::safeToRetry));
+    }
+
+    GroupSurvey requireAll() {
+        if (!failures.isEmpty()) {
+            throw missing("Each endpoint must answer. Omit that of a host only if it is lost");
+        }
+        return this;
+    }
+
+    HostReport host(NodeId id) {
+        HostReport host = hosts.get(id);
+        if (host == null) {
+            throw missing("Host " + id + " is not among the hosts that answer, " + hosts.keySet());
+        }
+        return host;
+    }
+
+    Optional<Replica> replicaOn(NodeId id) {
+        return Optional.ofNullable(hosts.get(id)).flatMap(host -> host.replica(group));
+    }
+
+    /** Returns the hosts that have the group. The leader is the first, if there is one. */
+    List<HostReport> holders() {
+        List<HostReport> holders = hosts.values().stream()
+                .filter(host -> host.replica(group).isPresent())
+                .sorted(Comparator.comparingLong(
+                                (HostReport host) -> rank(host.replica(group).orElseThrow()))
+                        .reversed())
+                .toList();
+        if (holders.isEmpty()) {
+            throw missing("No host has group " + group);
+        }
+        return holders;
+    }
+
+    private static long rank(Replica replica) {
+        return switch (replica.role()) {
+            case "LEADER" -> 2 + replica.term();
+            case "FOLLOWER" -> 1;
+            default -> 0;
+        };
+    }
+
+    /** Sends a call to the leader, or else to the replica that most likely reaches it. */
+    AdminWire.Reply askGroup(Request request) {
+        return calls.call(holders().get(0).endpoint(), request);
+    }
+
+    /** Returns the committed members. Never decides between unrelated groups with one id. */
+    MembershipAt members() {
+        Set<Long> identities = holders().stream()
+                .map(host ->
+                        host.replica(group).orElseThrow().members().membership().identity())
+                .filter(identity -> identity != 0)
+                .collect(Collectors.toSet());
+        if (identities.size() > 1) {
+            throw new AdminException(
+                    "The hosts have unrelated groups with the id " + group
+                            + ". Remove the wrong one, with only the endpoints of its hosts",
+                    false);
+        }
+        return askGroup(Request.of(Action.MEMBERS, group)).as(MembershipAt.class);
+    }
+
+    /**
+     * Requires that all replicas are from an earlier attempt to create this group. Returns whether its members have
+     * changed since, so that no first member may be created again.
+     *
+     * @param identity that of a group from a backup; 0 for an empty group
+     */
+    boolean hasOutgrown(Set<NodeId> first, long identity) {
+        boolean changed = false;
+        String unusable = "";
+        for (HostReport host : hosts.values()) {
+            Replica replica = host.replica(group).orElse(null);
+            Membership known =
+                    replica == null ? Membership.NONE : replica.members().membership();
+            boolean sameMembers = Set.copyOf(known.members()).equals(first);
+            if (!known.isNone() && (identity == 0 ? !sameMembers : known.identity() != identity)) {
+                throw new AdminException(
+                        "Cannot create group " + group + ": host " + host.id()
+                                + " has a group with this id. Use another id, or hosts that never had it",
+                        false);
+            }
+            changed |= !known.isNone() && !sameMembers;
+            boolean joins = replica != null && replica.role().equals("JOINING") && !first.contains(host.id());
+            if (replica != null && !joins && (known.isNone() || replica.role().equals("FAILED"))) {
+                unusable = "its replica on host " + host.id() + " is " + replica.role();
+            }
+        }
+        if (!changed && !unusable.isEmpty()) {
+            throw new AdminException(
+                    "Cannot create group " + group + ": " + unusable + ". See the log of that host, or use another id",
+                    false);
+        }
+        return changed;
+    }
+
+    /** Deletes the replica on a host if these committed members lack it. Also finishes a failed deletion. */
+    void deleteUnused(NodeId id, MembershipAt members) {
+        if (!members.membership().isMember(id) && hosts.containsKey(id) && !isOfSingleNodes()) {
+            calls.call(host(id).endpoint(), Request.of(Action.DELETE, group, List.of(), members.index()));
+        }
+    }
+
+    /** Deletes the replica of a previous member. If its host does not answer, says that the replica may remain. */
+    static void deleteFormer(Supplier<GroupSurvey> surveys, NodeId id) {
+        try {
+            Repetitions.within(GroupAdmin.BRIEFLY, () -> {
+                GroupSurvey survey = surveys.get();
+                if (!survey.hosts.containsKey(id) && !survey.isOfSingleNodes()) {
+                    survey.requireAll();
+                }
+                survey.deleteUnused(id, survey.members());
+                return survey;
+            });
+        } catch (AdminException e) {
+            throw new AdminException(
+                    "Host " + id + " is no member, but its replica may remain: " + e.getMessage()
+                            + ". Repeat this when the host runs",
+                    e.safeToRetry());
+        }
+    }
+
+    boolean isOfSingleNodes() {
+        return hosts.values().stream().anyMatch(host -> host.cluster() == null);
+    }
+
+    /** Starts an empty replica on a host that is no member. */
+    void prepare(NodeId id, MembershipAt members) {
+        HostReport target = host(id);
+        long stateBytes = holders().stream()
+                .mapToLong(host -> host.replica(group).orElseThrow().snapshotBytes())
+                .max()
+                .orElse(0);
+        requireSpace(id, target.usableBytes(), COPIES * stateBytes);
+        if (!replicaOn(id)
+                .map(replica -> replica.role().equals("JOINING") && replica.term() == 0)
+                .orElse(false)) {
+            deleteUnused(id, members);
+            calls.call(target.endpoint(), Request.of(Action.JOIN, group));
+        }
+    }
+
+    static void requireSpace(NodeId host, long usableBytes, long neededBytes) {
+        if (usableBytes <= Math.max(0, neededBytes)) {
+            throw new AdminException(
+                    "Host " + host + " has too little space: " + usableBytes + " bytes above its disk reserve"
+                            + (neededBytes > 0 ? ", and the replica needs " + neededBytes : "")
+                            + ". Free space there, or choose another host",
+                    false);
+        }
+    }
+}

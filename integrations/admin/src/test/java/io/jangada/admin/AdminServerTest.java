@@ -1,0 +1,148 @@
+package io.jangada.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.Jangada;
+import io.jangada.api.ForwardingNode;
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.KeyedCertificate;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+final class AdminServerTest {
+    private static Jangada<Long> single(Path folder, int id, String address) {
+        return Jangada.builder(new AdminHosts.Count()).self(id, address).directory(folder.resolve("node-" + id));
+    }
+
+    private static String endpoint(AdminServer server) {
+        return "127.0.0.1:" + server.address().getPort();
+    }
+
+    @Test
+    void singleNodesChangeMembersAndLeaders(@TempDir Path folder) throws IOException {
+        List<String> addresses = FreePorts.addresses(2);
+        try (RaftNode<Long> first = single(folder, 1, addresses.get(0)).start();
+                RaftNode<Long> second =
+                        single(folder, 2, addresses.get(1)).join().start();
+                AdminServer one = AdminServer.forNode(first).start("127.0.0.1:0");
+                AdminServer two = AdminServer.forNode(second).start("127.0.0.1:0")) {
+            GroupAdmin admin = GroupAdmin.of(List.of(endpoint(one), endpoint(two)));
+            MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), MemberInfo.at(addresses.get(1)));
+            assertThat(admin.changeMembership(GroupId.FIRST, MembershipChange.of(add))
+                            .membership()
+                            .voters())
+                    .hasSize(2);
+            assertThat(admin.transferLeadership(GroupId.FIRST, NodeId.of(2))).isEqualTo(NodeId.of(2));
+            assertThat(admin.drain(NodeId.of(2))).isEmpty();
+            assertThat(admin.takeSnapshot(GroupId.FIRST).sizeBytes()).isEqualTo(Long.BYTES);
+            assertThatThrownBy(() -> admin.remove(GroupId.FIRST)).hasMessageContaining("single node");
+        }
+    }
+
+    @Test
+    void uncommittedMembersAreNotReported(@TempDir Path folder) throws IOException {
+        try (RaftNode<Long> node =
+                        single(folder, 1, "127.0.0.1:" + FreePorts.next()).start();
+                AdminServer server = AdminServer.forNode(new ForwardingNode<>(node) {
+                            @Override
+                            public NodeStatus status() {
+                                RaftStatus is = node.status().raft();
+                                MembershipAt next = new MembershipAt(is.commitIndex() + 1, is.currentMembership());
+                                RaftStatus changing = new RaftStatus(
+                                        is.self(),
+                                        is.role(),
+                                        is.term(),
+                                        is.leader(),
+                                        1,
+                                        next.index(),
+                                        next.index(),
+                                        is.commitIndex(),
+                                        0,
+                                        next,
+                                        is.damage());
+                                return new NodeStatus(NodeStatus.Health.RUNNING, changing, is.commitIndex(), null);
+                            }
+                        })
+                        .start("127.0.0.1:0")) {
+            AdminWire.Request members = AdminWire.Request.of(AdminWire.Action.MEMBERS, GroupId.FIRST);
+            assertThatThrownBy(() -> new AdminCalls(null).call(endpoint(server), members))
+                    .hasMessageContaining("is in progress");
+        }
+    }
+
+    private static void issue(Path folder, KeyedCertificate authority, String name) throws IOException {
+        KeyedCertificate issued = authority.issue(CertificateProfile.tls(
+                name,
+                List.of("127.0.0.1"),
+                Set.of(CertificateProfile.Use.SERVER, CertificateProfile.Use.CLIENT),
+                Duration.ofDays(90)));
+        Files.writeString(folder.resolve(name + ".crt"), issued.certificatePem());
+        Files.writeString(folder.resolve(name + ".key"), issued.keyPem());
+    }
+
+    private static GroupAdmin as(String name, Path folder, AdminServer server) throws IOException {
+        return GroupAdmin.of(List.of(endpoint(server)))
+                .withTls(folder.resolve(name + ".crt"), folder.resolve(name + ".key"), folder.resolve("ca.crt"));
+    }
+
+    @Test
+    void onlyAnAdministratorMayCall(@TempDir Path folder) throws IOException {
+        KeyedCertificate authority =
+                KeyedCertificate.selfSigned(CertificateProfile.authority("ca", Duration.ofDays(90)));
+        Path authorities = Files.writeString(folder.resolve("ca.crt"), authority.certificatePem());
+        for (String name : List.of("server", "operator", "shop")) {
+            issue(folder, authority, name);
+        }
+        issue(folder, KeyedCertificate.selfSigned(CertificateProfile.authority("ca", Duration.ofDays(90))), "foreign");
+        try (RaftNode<Long> node =
+                        single(folder, 1, "127.0.0.1:" + FreePorts.next()).start();
+                AdminServer server = AdminServer.forNode(node)
+                        .tls(
+                                folder.resolve("server.crt"),
+                                folder.resolve("server.key"),
+                                authorities,
+                                Set.of("operator", "foreign"))
+                        .start("127.0.0.1:0")) {
+            assertThatThrownBy(() -> AdminServer.forNode(node).start("0.0.0.0:0"))
+                    .hasMessageContaining("Call tls()");
+            assertThatThrownBy(() -> as("shop", folder, server).takeSnapshot(GroupId.FIRST))
+                    .hasMessageContaining("'shop' has no right");
+            assertThatThrownBy(() -> as("foreign", folder, server).planBalance())
+                    .hasMessageContaining("certificate");
+            assertThatThrownBy(() -> GroupAdmin.of(List.of(endpoint(server))).planBalance())
+                    .hasMessageContaining("TLS");
+            assertThat(node.newestSnapshot()).isEmpty();
+            List<Socket> silent = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                silent.add(new Socket(
+                        server.address().getAddress(), server.address().getPort()));
+            }
+            as("operator", folder, server).download(GroupId.FIRST, folder.resolve("backup"));
+            assertThat(node.newestSnapshot()).isPresent();
+            for (Socket socket : silent) {
+                socket.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.jangada.admin;
+
+import static io.jangada.admin.AdminHosts.ids;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.error.RaftException;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
+import io.jangada.storage.PortableSnapshot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(240)
+final class GroupAdminTest {
+    private static final GroupId GROUP = new GroupId(0x2a);
+
+    private static ReplicaMove move(long from, long to) {
+        return new ReplicaMove(GROUP, NodeId.of(from), NodeId.of(to));
+    }
+
+    @Test
+    void groupsAreBalancedEvacuatedAndRemoved(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 4)) {
+            GroupAdmin admin = hosts.admin();
+            for (int group = 1; group <= 4; group++) {
+                admin.create(new GroupId(group), ids(1, 2, 3));
+            }
+            assertThat(hosts.count(GroupId.FIRST)).isEqualTo(1L);
+            List<ReplicaMove> plan = admin.planBalance();
+            assertThat(plan).hasSize(3);
+            assertThat(hosts.replicaCounts()).containsExactly(4, 4, 4, 0);
+            plan.forEach(admin::move);
+            assertThat(hosts.replicaCounts()).containsExactly(3, 3, 3, 3);
+            admin.planEvacuation(NodeId.of(1)).forEach(admin::move);
+            assertThat(hosts.replicaCounts()).containsExactly(0, 4, 4, 4);
+            assertThat(hosts.count(GroupId.FIRST)).isEqualTo(2L);
+
+            assertThat(admin.transferLeadership(GroupId.FIRST, NodeId.of(4))).isEqualTo(NodeId.of(4));
+            admin.drain(NodeId.of(4));
+            assertThat(admin.hosts(failure -> {}).get(3).draining()).isTrue();
+            admin.resume(NodeId.of(4));
+            assertThat(hosts.host(4).isDraining()).isFalse();
+            admin.remove(GroupId.FIRST);
+            assertThat(hosts.replicaCounts()).containsExactly(0, 3, 3, 3);
+            assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(2, 3))).hasMessageContaining("was removed");
+        }
+    }
+
+    @Test
+    void aRepetitionFinishesAMoveFromEachStep(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 4)) {
+            GroupAdmin admin = hosts.admin();
+            admin.create(GROUP, ids(1, 2, 3));
+            // Only the empty replica exists.
+            hosts.host(4).group(GROUP).join().start();
+            admin.move(move(1, 4));
+            // The members have changed, but the old replica exists.
+            hosts.host(1).group(GROUP).join().start();
+            MembershipStep replace = new MembershipStep.Replace(
+                    NodeId.of(1), MemberInfo.at(hosts.host(1).address()), NodeId.of(2));
+            hosts.host(3)
+                    .node(GROUP)
+                    .orElseThrow()
+                    .changeMembership(MembershipChange.of(replace), Duration.ofMinutes(1))
+                    .join();
+            assertThat(admin.planBalance()).contains(new ReplicaMove(GROUP, NodeId.of(2), NodeId.NONE));
+            admin.move(move(2, 1));
+            admin.move(move(2, 1));
+            assertThat(hosts.replicaCounts()).containsExactly(1, 0, 1, 1);
+            // The new member is a learner that has lost its replica.
+            admin.changeMembership(
+                    GROUP, MembershipChange.of(new MembershipStep.AddLearner(NodeId.of(2), MemberInfo.UNKNOWN)));
+            hosts.host(2).remove(GROUP);
+            admin.move(move(3, 2));
+            assertThat(admin.members(GROUP).membership().members()).isEqualTo(ids(1, 2, 4));
+            assertThat(hosts.replicaCounts()).containsExactly(1, 1, 0, 1);
+            admin.changeMembership(GROUP, MembershipChange.of(new MembershipStep.Remove(NodeId.of(4))));
+            assertThat(hosts.replicaCounts()).containsExactly(1, 1, 0, 0);
+            assertThat(hosts.count(GROUP)).isEqualTo(1L);
+        }
+    }
+
+    @Test
+    void wrongInputChangesNothing(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 3)) {
+            GroupAdmin admin = hosts.admin();
+            admin.create(GROUP, ids(1, 2));
+            hosts.broken.add(3);
+            assertThatThrownBy(() -> admin.move(move(1, 3))).hasMessageContainingAll("The disk is full", "is undone");
+            assertThatThrownBy(() -> admin.move(move(1, 2))).hasMessageContaining("a member already");
+            assertThatThrownBy(() -> admin.move(move(1, 9))).hasMessageContaining("Host 9 is not among");
+            assertThatThrownBy(() -> admin.move(move(9, 3))).hasMessageContaining("is no member");
+            assertThatThrownBy(() -> admin.move(move(9, 2))).hasMessageContaining("Host 9 is not among");
+            assertThatThrownBy(() -> admin.members(GroupId.FIRST)).hasMessageContaining("No host has group 1");
+            assertThatThrownBy(() -> admin.create(GROUP, ids(1, 3))).hasMessageContaining("has a group with this id");
+            assertThatThrownBy(() -> admin.planEvacuation(NodeId.of(9))).hasMessageContaining("has host 9");
+            assertThatThrownBy(() ->
+                            admin.changeMembership(GROUP, MembershipChange.of(new MembershipStep.Remove(NodeId.of(9)))))
+                    .hasMessageContaining("has no member 9");
+            assertThatThrownBy(() -> GroupSurvey.requireSpace(NodeId.of(3), 10, 20))
+                    .hasMessageContaining("Free space");
+            assertThatThrownBy(() -> GroupAdmin.of(List.of("127.0.0.1:" + FreePorts.next()))
+                            .planBalance())
+                    .hasMessageContaining("Cannot reach");
+            assertThat(admin.members(GROUP).membership().members()).isEqualTo(ids(1, 2));
+            assertThat(hosts.replicaCounts()).containsExactly(1, 1, 0);
+        }
+    }
+
+    @Test
+    void aGroupStartsFromABackupAndOnlyFromOne(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 3)) {
+            GroupAdmin admin = hosts.admin();
+            admin.create(GROUP, ids(1, 2), AdminHosts.stateOf(40));
+            assertThat(hosts.count(GROUP)).isEqualTo(41L);
+            admin.move(move(1, 3));
+            admin.create(GROUP, ids(1, 2), AdminHosts.stateOf(40));
+            assertThatThrownBy(() -> admin.create(GROUP, ids(1, 2), AdminHosts.stateOf(7)))
+                    .hasMessageContaining("has a group with this id");
+
+            Path backup = folder.resolve("backup");
+            admin.download(GROUP, backup);
+            assertThatThrownBy(() -> admin.download(GROUP, backup)).hasMessageContaining("it exists");
+            byte[] bytes = Files.readAllBytes(backup);
+            bytes[bytes.length - 1]++;
+            Path damaged = Files.write(folder.resolve("damaged"), bytes);
+            assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(1, 2, 3), damaged))
+                    .hasMessageContaining("is damaged");
+            assertThat(hosts.replicaCounts()).containsExactly(0, 1, 1);
+            admin.create(GroupId.FIRST, ids(1, 2, 3), backup);
+            assertThat(hosts.count(GroupId.FIRST)).isEqualTo(42L);
+
+            hosts.host(2).node(GROUP).orElseThrow().close();
+            assertThatThrownBy(() ->
+                            hosts.host(2).group(GROUP).initialState(backup).start())
+                    .hasMessageContaining("another state");
+        }
+    }
+
+    @Test
+    void noNeededReplicaIsDeletedOrForgotten(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+            GroupAdmin admin = hosts.admin();
+            admin.create(GROUP, ids(1));
+            long before = admin.members(GROUP).index();
+            admin.move(move(1, 2));
+            AdminWire.Request late = AdminWire.Request.of(AdminWire.Action.DELETE, GROUP, List.of(), before);
+            assertThatThrownBy(() -> new AdminCalls(null).call(hosts.endpoints.get(1), late))
+                    .hasMessageContaining("its replica stays");
+            hosts.host(2).node(GROUP).orElseThrow().close();
+            assertThatThrownBy(() -> admin.planEvacuation(NodeId.of(2))).hasMessageContaining("no running replica");
+            assertThat(hosts.replicaCounts()).containsExactly(0, 1);
+        }
+    }
+
+    @Test
+    void aRepeatedCreationNeedsNoRetiredHostAndHidesNoFailure(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+            GroupAdmin admin = hosts.admin();
+            admin.create(GROUP, ids(1), AdminHosts.stateOf(40));
+            admin.move(move(1, 2));
+            GroupAdmin.of(hosts.endpoints.subList(1, 2)).create(GROUP, ids(1), AdminHosts.stateOf(40));
+            StateSnapshot foreign = StateSnapshot.of(new byte[3]);
+            assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(1), foreign))
+                    .hasMessageContaining("cannot restore the backup");
+            assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(1), foreign))
+                    .hasMessageContaining("is FAILED");
+        }
+    }
+
+    @Test
+    void membersWithDifferentFirstStatesFormNoGroup(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 3)) {
+            Map<NodeId, MemberInfo> voters =
+                    hosts.hosts.stream().collect(Collectors.toMap(RaftHost::id, host -> MemberInfo.at(host.address())));
+            List<RaftNode<?>> nodes = new ArrayList<>();
+            for (int id = 1; id <= 3; id++) {
+                Path file = folder.resolve("state-" + id);
+                PortableSnapshot.write(AdminHosts.stateOf(id == 3 ? 7 : 40), file);
+                nodes.add(hosts.host(id)
+                        .group(GROUP)
+                        .membership(Membership.ofVoters(voters))
+                        .initialState(file)
+                        .start());
+            }
+            assertThat(nodes.get(0).propose(new byte[1], Duration.ofMinutes(1)).join())
+                    .isEqualTo(41L);
+            assertThatThrownBy(() -> nodes.get(2)
+                            .propose(new byte[1], Duration.ofSeconds(2))
+                            .join())
+                    .hasCauseInstanceOf(RaftException.class);
+            assertThatThrownBy(() -> hosts.admin().members(GROUP)).hasMessageContaining("unrelated groups");
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.jangada.rocksdb;
+
+import io.jangada.api.StateMachine;
+
+/**
+ * The commands and queries of a state machine whose whole state is in RocksDB. It must be deterministic, and must keep
+ * no state in fields: all groups share one object, and call it at the same time.
+ *
+ * @param <R> the result of a command
+ */
+@FunctionalInterface
+public interface RocksLogic<R> {
+    /** Applies a command. An exception stops the node, so return a result for an invalid command. */
+    R apply(byte[] command, RocksBatch data);
+
+    /** Answers the read of a remote client. It cannot change the data. An exception fails only this read. */
+    default byte[] query(byte[] query, RocksBatch data) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no queries. Implement RocksLogic.query");
+    }
+
+    /** See {@link StateMachine#freesSpace}. The default is false. */
+    default boolean freesSpace(byte[] command) {
+        return false;
+    }
+}

@@ -1,0 +1,303 @@
+package io.jangada.cli.group;
+
+import io.jangada.admin.AdminException;
+import io.jangada.admin.GroupAdmin;
+import io.jangada.admin.HostReport;
+import io.jangada.admin.ReplicaMove;
+import io.jangada.api.GroupId;
+import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.PrivateFiles;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.server.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code jangada group}: administers the groups of programs that use the library. */
+@Command(
+        name = "group",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = {
+            "Administers the groups of programs that use the library and run an AdminServer.",
+            "%nIds are hexadecimal. A single node has group 1. After a failure, repeat the command.%n"
+        })
+public final class GroupCommand implements Runnable {
+    private static final String SUFFIX = ".snapshot";
+    private static final String ON = "Ids of the hosts that get a replica, separated by commas.";
+
+    @CommandLine.Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Returns the command with the converters of its ids. */
+    public static CommandLine commandLine() {
+        return new CommandLine(new GroupCommand())
+                .registerConverter(GroupId.class, text -> new GroupId(AdminOptions.id(text)))
+                .registerConverter(NodeId.class, text -> new NodeId(AdminOptions.id(text)));
+    }
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(name = "list", description = "Prints each replica with its role, leader, lag and size.")
+    int list(@Mixin AdminOptions options) {
+        return options.run(admin -> {
+            Map<GroupId, List<List<Object>>> rows = new TreeMap<>(Comparator.comparingLong(GroupId::value));
+            for (HostReport host : admin.hosts(options::warn)) {
+                for (HostReport.Replica each : host.replicas()) {
+                    Membership members = each.members().membership();
+                    rows.computeIfAbsent(each.group(), group -> new ArrayList<>())
+                            .add(List.of(
+                                    each.group(),
+                                    host.id(),
+                                    each.role(),
+                                    each.leader(),
+                                    each.term(),
+                                    each.lag(),
+                                    each.snapshotBytes(),
+                                    each.logEntries(),
+                                    members.voters(),
+                                    members.learners()));
+                }
+            }
+            options.print(
+                    List.of(
+                            "group",
+                            "host",
+                            "role",
+                            "leader",
+                            "term",
+                            "lag",
+                            "snapshot_bytes",
+                            "log_entries",
+                            "voters",
+                            "learners"),
+                    rows.values().stream().flatMap(List::stream).toList());
+        });
+    }
+
+    @Command(name = "create", description = "Creates a group, empty or from a backup.")
+    int create(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Option(names = "--on", paramLabel = "HOST", split = ",", required = true, description = ON)
+                    List<NodeId> hosts,
+            @Option(names = "--from", paramLabel = "FILE", description = "Backup with the first state.") @Nullable
+                    Path backup,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> create(admin, group, hosts, backup, options));
+    }
+
+    private static void create(
+            GroupAdmin admin, GroupId group, List<NodeId> hosts, @Nullable Path backup, AdminOptions options) {
+        if (backup == null) {
+            admin.create(group, hosts);
+        } else {
+            admin.create(group, hosts, backup);
+        }
+        options.print("Created group " + group + " on the hosts " + hosts, "group", group, "hosts", hosts);
+    }
+
+    @Command(name = "remove", description = "Deletes all replicas of a group with their data.")
+    int remove(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Option(names = "--yes", description = "Confirm the loss of the data.") boolean confirmed,
+            @Mixin AdminOptions options) {
+        if (!confirmed) {
+            throw new ConfigException("This deletes all data of group " + group + ". Add --yes to confirm that.");
+        }
+        return options.run(admin -> {
+            admin.remove(group);
+            options.print("Removed group " + group, "group", group);
+        });
+    }
+
+    @Command(name = "move", description = "Moves a replica to another host, and deletes the old one.")
+    int move(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Option(names = "--from", paramLabel = "HOST", required = true, description = "Its host.") NodeId from,
+            @Option(names = "--to", paramLabel = "HOST", required = true, description = "Its new host.") NodeId to,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> {
+            options.announceWait();
+            admin.move(new ReplicaMove(group, from, to));
+            options.print(
+                    "Moved group " + group + " from host " + from + " to host " + to,
+                    "group",
+                    group,
+                    "from",
+                    from,
+                    "to",
+                    to);
+        });
+    }
+
+    @Command(name = "add-member", description = "Adds a voter or a learner. Start a single node with join() first.")
+    int addMember(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Parameters(paramLabel = "ID", description = "Id of the host or node.") NodeId id,
+            @Option(
+                            names = "--address",
+                            paramLabel = "HOST:PORT",
+                            defaultValue = "",
+                            description = "Its address for members; a host reports it.")
+                    String address,
+            @Option(names = "--learner", description = "Give it no vote.") boolean learner,
+            @Mixin AdminOptions options) {
+        MemberInfo info = MemberInfo.at(address);
+        return change(
+                group,
+                learner ? new MembershipStep.AddLearner(id, info) : new MembershipStep.AddVoter(id, info),
+                options);
+    }
+
+    @Command(name = "promote", description = "Makes a learner a voter.")
+    int promote(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Parameters(paramLabel = "ID", description = "Id of the learner.") NodeId id,
+            @Mixin AdminOptions options) {
+        return change(group, new MembershipStep.Promote(id), options);
+    }
+
+    @Command(name = "demote", description = "Makes a voter a learner.")
+    int demote(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Parameters(paramLabel = "ID", description = "Id of the voter.") NodeId id,
+            @Mixin AdminOptions options) {
+        return change(group, new MembershipStep.Demote(id), options);
+    }
+
+    @Command(name = "remove-member", description = "Removes a member, and deletes its replica on a host.")
+    int removeMember(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Parameters(paramLabel = "ID", description = "Id of the member.") NodeId id,
+            @Mixin AdminOptions options) {
+        return change(group, new MembershipStep.Remove(id), options);
+    }
+
+    private static int change(GroupId group, MembershipStep step, AdminOptions options) {
+        return options.run(admin -> {
+            Membership members =
+                    admin.changeMembership(group, MembershipChange.of(step)).membership();
+            options.print(
+                    "Group " + group + " has the voters " + members.voters() + " and the learners "
+                            + members.learners(),
+                    "group",
+                    group,
+                    "voters",
+                    members.voters(),
+                    "learners",
+                    members.learners());
+        });
+    }
+
+    @Command(name = "transfer", description = "Transfers the leadership.")
+    int transfer(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Option(names = "--to", paramLabel = "ID", description = "The new leader. Default: any voter.") @Nullable
+                    NodeId to,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> {
+            NodeId leader = admin.transferLeadership(group, to == null ? NodeId.NONE : to);
+            options.print("Group " + group + " has the leader " + leader, "group", group, "leader", leader);
+        });
+    }
+
+    @Command(name = "snapshot", description = "Takes a snapshot, and optionally downloads it as a backup.")
+    int snapshot(
+            @Parameters(paramLabel = "GROUP", description = "Id of the group.") GroupId group,
+            @Option(names = "--save", paramLabel = "FILE", description = "The file to create.") @Nullable Path file,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> {
+            if (file != null) {
+                save(admin, group, file, options);
+                return;
+            }
+            SnapshotMeta taken = admin.takeSnapshot(group);
+            options.print(
+                    "Group " + group + " has a snapshot of index " + taken.index() + " with " + taken.sizeBytes()
+                            + " bytes",
+                    "group",
+                    group,
+                    "index",
+                    taken.index(),
+                    "bytes",
+                    taken.sizeBytes());
+        });
+    }
+
+    private static void save(GroupAdmin admin, GroupId group, Path file, AdminOptions options) {
+        admin.download(group, file);
+        options.print("Saved group " + group + " in " + file, "group", group, "file", file);
+    }
+
+    @Command(name = "backup", description = "Downloads all groups of the endpoints, each to FOLDER/GROUP.snapshot.")
+    int backup(
+            @Parameters(paramLabel = "FOLDER", description = "Is created if necessary.") Path folder,
+            @Mixin AdminOptions options) {
+        return options.run(admin -> {
+            List<GroupId> groups = admin.hosts(options::warn).stream()
+                    .flatMap(host -> host.replicas().stream())
+                    .map(HostReport.Replica::group)
+                    .distinct()
+                    .toList();
+            try {
+                PrivateFiles.createFolders(folder);
+            } catch (IOException e) {
+                throw new ConfigException(FileErrors.explained("Cannot create " + folder, e) + ".");
+            }
+            for (GroupId group : groups) {
+                try {
+                    save(admin, group, folder.resolve(group + SUFFIX), options);
+                } catch (AdminException e) {
+                    options.warn(e);
+                }
+            }
+        });
+    }
+
+    @Command(name = "restore", description = "Creates a group for each file of 'backup', on hosts that never had it.")
+    int restore(
+            @Parameters(paramLabel = "FOLDER", description = "The folder of 'backup'.") Path folder,
+            @Option(names = "--on", paramLabel = "HOST", split = ",", required = true, description = ON)
+                    List<NodeId> hosts,
+            @Mixin AdminOptions options) {
+        List<String> names;
+        try (Stream<Path> files = Files.list(folder)) {
+            names = files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.endsWith(SUFFIX))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new ConfigException(
+                    Files.exists(folder)
+                            ? FileErrors.explained("Cannot read " + folder, e) + "."
+                            : "Cannot read " + folder + ": it does not exist. Correct the path.");
+        }
+        if (names.isEmpty() || !names.stream().allMatch(name -> name.matches("[1-9a-f][0-9a-f]{0,15}\\" + SUFFIX))) {
+            throw new ConfigException("Cannot restore " + folder + ": it must have files named GROUP" + SUFFIX
+                    + ", as 'jangada group backup' writes them.");
+        }
+        return options.run(admin -> names.forEach(name -> create(
+                admin, new GroupId(AdminOptions.id(name.replace(SUFFIX, ""))), hosts, folder.resolve(name), options)));
+    }
+}

@@ -1,0 +1,84 @@
+package io.jangada.cli.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.jangada.LocalNetwork;
+import io.jangada.RaftHost;
+import io.jangada.admin.AdminServer;
+import io.jangada.api.GroupId;
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.cli.Main;
+import io.jangada.core.model.NodeId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+final class GroupCommandTest {
+    private static String run(int exitCode, AdminServer server, String line) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        String[] words = (line + " --admin 127.0.0.1:" + server.address().getPort()).split(" ", -1);
+        assertThat(Main.run(out, out, words)).as("%s", text).isEqualTo(exitCode);
+        return text.toString();
+    }
+
+    private static RaftHost host(Path folder) throws IOException {
+        StateMachine<String> constant = new StateMachine<>() {
+            @Override
+            public String apply(long index, long term, byte[] command) {
+                return "";
+            }
+
+            @Override
+            public Optional<StateSnapshot> snapshot() {
+                return Optional.of(StateSnapshot.of(new byte[5]));
+            }
+
+            @Override
+            public void restore(long index, long term, InputStream state) {}
+        };
+        return RaftHost.builder()
+                .self(NodeId.of(11), "h:1")
+                .network(new LocalNetwork())
+                .directory(folder)
+                .stateMachines(group -> constant)
+                .start();
+    }
+
+    @Test
+    void groupsAreSavedAndRestoredOnANewHost(@TempDir Path folder) throws IOException {
+        Path backups = folder.resolve("backups");
+        try (RaftHost host = host(folder.resolve("old"));
+                AdminServer server = AdminServer.forHost(host).start("127.0.0.1:0")) {
+            assertThat(run(0, server, "group create 2a --on b")).contains("Created group 2a");
+            run(0, server, "group backup " + backups);
+            assertThat(run(1, server, "group backup " + backups)).contains("it exists");
+            assertThat(run(2, server, "group remove 2a")).contains("--yes");
+            assertThat(run(2, server, "group snapshot shop")).contains("hexadecimal");
+            assertThat(run(1, server, "host evacuate b --dry-run")).contains("No host can take group 2a");
+            assertThat(host.groups()).containsExactly(new GroupId(42));
+        }
+        try (RaftHost host = host(folder.resolve("new"));
+                AdminServer server = AdminServer.forHost(host).start("127.0.0.1:0")) {
+            run(0, server, "group restore " + backups + " --on b");
+            JsonObject replica = JsonParser.parseString(run(0, server, "group list -w json"))
+                    .getAsJsonArray()
+                    .get(0)
+                    .getAsJsonObject();
+            assertThat(replica.get("group").getAsString()).isEqualTo("2a");
+            assertThat(replica.get("snapshot_bytes").getAsLong()).isEqualTo(5);
+            assertThat(replica.get("voters").toString()).isEqualTo("[\"b\"]");
+            assertThat(run(0, server, "host list")).contains("replicas", "h:1");
+        }
+    }
+}
