@@ -1,6 +1,7 @@
 package io.jangada;
 
 import io.jangada.api.StateMachine;
+import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.FirstIdentity;
 import io.jangada.core.model.Membership;
 import io.jangada.storage.LogIdentity;
@@ -71,6 +72,8 @@ final class InitialState {
     private static long identity(Path backup, Membership members, StoreOwner owner) throws IOException {
         try (InputStream in = Files.newInputStream(backup)) {
             return FirstIdentity.of(PortableSnapshot.open(in).meta(), owner.group(), members.members());
+        } catch (IOException e) {
+            throw new IOException(FileErrors.explained("Cannot start from " + backup + ": " + e.getMessage(), e), e);
         }
     }
 }

@@ -7,9 +7,11 @@ import io.jangada.core.model.Membership;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -337,10 +339,22 @@ public final class SessionStateMachine<R> implements StateMachine<SessionReply<R
     /**
      * Returns the first state of a new group: no sessions, and this state of the wrapped state machine.
      *
+     * @param state is written as a stream. The caller closes it
      * @param limits the initial limits of that group
      */
     public static StateSnapshot withoutSessions(StateSnapshot state, SessionLimits limits) {
-        return new SessionSnapshot(limits, new SessionTable(limits, 0), state, true);
+        Objects.requireNonNull(state, "state");
+        Objects.requireNonNull(limits, "limits");
+        StateSnapshot borrowed = new StateSnapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                state.writeTo(out);
+            }
+
+            @Override
+            public void close() {}
+        };
+        return new SessionSnapshot(limits, new SessionTable(limits, 0), borrowed, true);
     }
 
     /** Returns the number of sessions. */

@@ -52,7 +52,7 @@ class RocksCaptureTest {
 
     private static Batch put(byte value) {
         Batch batch = new Batch();
-        byte[] large = new byte[1_000];
+        byte[] large = new byte[2_000];
         Arrays.fill(large, value);
         batch.put(KEY, large);
         return batch;

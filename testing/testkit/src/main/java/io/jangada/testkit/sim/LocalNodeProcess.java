@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -33,6 +34,11 @@ public final class LocalNodeProcess implements SimProcess {
     private LocalNodeProcess(LocalNode<Long> node, SnapshotStore snapshots) {
         this.local = node;
         this.node = new ForwardingNode<>(node) {
+            @Override
+            public Optional<SnapshotMeta> newestSnapshot() {
+                return snapshots.newest();
+            }
+
             @Override
             public InputStream exportSnapshot(SnapshotMeta snapshot) {
                 return PortableSnapshot.export(snapshots, snapshot);

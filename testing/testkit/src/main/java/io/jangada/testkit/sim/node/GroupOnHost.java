@@ -224,10 +224,12 @@ public final class GroupOnHost {
     }
 
     private void start(RecordedHost running, boolean listed) throws IOException {
-        Jangada<Long> builder = running.group(id, newStateMachine());
+        SimStateMachine machine = newStateMachine();
+        // Each second group gets it from the factory of the host.
+        Jangada<?> builder = id.value() % 2 == 0 ? running.group(id) : running.group(id, machine);
         configure(builder);
         // As documented, a group that the host lists restarts without settings for its members.
-        RaftNode<Long> unused = (listed ? builder : builder.membership(initial)).start();
+        RaftNode<?> unused = (listed ? builder : builder.membership(initial)).start();
     }
 
     private SimStateMachine newStateMachine() {
@@ -240,7 +242,7 @@ public final class GroupOnHost {
         return stateMachine;
     }
 
-    private void configure(Jangada<Long> builder) {
+    private void configure(Jangada<?> builder) {
         Operations operations = world.plan().operations();
         builder.requestTimeout(Duration.ofNanos(4 * world.plan().timing().electionTimeoutMaxNanos()))
                 .snapshots(new SnapshotPolicy(operations.snapshotEntries(), Long.MAX_VALUE))
@@ -292,6 +294,7 @@ public final class GroupOnHost {
     private void checkRemoved(RecordedHost running) throws IOException {
         require(!host.folders().names().contains(id), "was removed, but has a folder");
         require(!running.remove(id), "was removed twice");
+        require(running.hasRemoved(id), "was removed, but the host does not report that");
         if (!initial.isNone()) {
             try {
                 start(running, false);

@@ -3,10 +3,12 @@ package io.jangada.testkit.sim.node;
 import io.jangada.HostBuilder;
 import io.jangada.Jangada;
 import io.jangada.RaftHost;
+import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.HostStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.core.model.NodeId;
 import io.jangada.testkit.sim.Coverage;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -45,6 +47,18 @@ public interface RecordedHost {
     HostBuilder builder();
 
     <R> Jangada<R> group(GroupId group, StateMachine<R> stateMachine);
+
+    Jangada<?> group(GroupId group);
+
+    NodeId id();
+
+    String address();
+
+    ClusterId cluster();
+
+    long usableBytes() throws IOException;
+
+    boolean hasRemoved(GroupId group);
 
     <R> Map<GroupId, RaftNode<R>> startGroups(Function<GroupId, ? extends StateMachine<R>> stateMachines)
             throws IOException;

@@ -19,6 +19,7 @@ import io.jangada.testkit.sim.HostEvent;
 import io.jangada.testkit.sim.SimProcess;
 import io.jangada.testkit.sim.SimProcess.Part;
 import io.jangada.testkit.sim.SimRandom;
+import io.jangada.testkit.sim.state.SimStateMachine;
 import io.jangada.testkit.sim.store.SimFolders;
 import io.jangada.testkit.sim.world.DriftingClock;
 import io.jangada.testkit.sim.world.Pause;
@@ -135,6 +136,7 @@ public final class SimHost {
                     return transport[0];
                 })
                 .environment(process)
+                .stateMachines(this::stateMachineOf)
                 .start();
         run = new Run(RecordedHost.of(host, coverage), process, transport[0]);
         failed = false;
@@ -146,6 +148,14 @@ public final class SimHost {
             user.started(this);
         }
         return process.log().open(GroupId.FIRST, folders().open(GroupId.FIRST));
+    }
+
+    /** Fails while the host starts, because the user decides when a stored group runs. The host must start anyway. */
+    private SimStateMachine stateMachineOf(GroupId group) throws IOException {
+        if (run == null) {
+            throw new IOException("the simulated user starts this group later");
+        }
+        return requireNonNull(replicas.get(group)).stateMachine();
     }
 
     /** Draws other settings for each start. The segments are so small that a few syncs fill one. */
@@ -321,9 +331,22 @@ public final class SimHost {
     private void checkStatus(RecordedHost host) {
         int running = runningReplicas().size();
         HostStatus status = host.status();
-        if (status.groups().running() + status.groups().failed() != running) {
+        boolean knowsItself = host.id().equals(id)
+                && host.address().equals(addressOf(id))
+                && host.cluster().equals(PassiveGroups.CLUSTER);
+        if (!knowsItself
+                || !reportsSpace(host)
+                || status.groups().running() + status.groups().failed() != running) {
             String message = "host " + id + " runs " + running + " further groups, but reports " + status;
             world.checks().report(new SafetyViolation("HostCatalog", message));
+        }
+    }
+
+    private boolean reportsSpace(RecordedHost host) {
+        try {
+            return host.usableBytes() >= 0;
+        } catch (IOException e) {
+            return node.disk().hasCaused(e);
         }
     }
 

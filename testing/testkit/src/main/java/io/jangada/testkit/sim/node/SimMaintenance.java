@@ -150,6 +150,10 @@ final class SimMaintenance {
             if (!portable.meta().equals(snapshot) || !stored.equals(snapshot)) {
                 process.report(RESULTS, "exports " + portable.meta() + " instead of " + snapshot);
             }
+            Optional<SnapshotMeta> latest = process.client().newestSnapshot();
+            if (latest.isPresent() && latest.get().index() < snapshot.index()) {
+                process.report(RESULTS, "reports the newest snapshot " + latest + ", but exports " + snapshot);
+            }
             world.stats().deed(Deed.SNAPSHOT_EXPORTED);
         } catch (IOException e) {
             boolean newest = process.machine().snapshots().newest().equals(Optional.of(snapshot));
