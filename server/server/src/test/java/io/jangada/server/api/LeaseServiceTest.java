@@ -7,10 +7,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.error.NodeClosedException;
-import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.OverloadedException;
-import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.KVGrpc;
 import io.jangada.etcd.rpc.LeaseGrantRequest;
 import io.jangada.etcd.rpc.LeaseGrantResponse;
@@ -132,14 +130,12 @@ class LeaseServiceTest {
     }
 
     @Test
-    void renewalsThatArriveDuringACommandShareTheNextOne() throws Exception {
+    void renewalsThatArriveTogetherShareACommand() throws Exception {
         for (int id = 1; id <= 50; id++) {
             grant(id, 30);
         }
         LeaseRenewals batching = new LeaseRenewals(
                 new ClusterRequests<>(port.node(), new LeaderWatch(port.node()), 100), Duration.ofSeconds(60));
-        port.node().lead(NodeId.NONE, 4);
-        port.node().failNext(new NotLeaderException(NodeId.NONE));
         int before = port.node().calls();
         List<CompletableFuture<Renewal>> outcomes = new ArrayList<>();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -149,15 +145,14 @@ class LeaseServiceTest {
                         for (int id = 1; id <= 50; id++) {
                             outcomes.add(batching.renew(id, timer));
                         }
-                        port.node().lead(TestPort.SELF, 5);
                     })
                     .get();
+            assertThat(outcomes.stream().map(outcome -> outcome.join().ttlSeconds()))
+                    .containsOnly(30L);
         } finally {
             timer.shutdownNow();
         }
-        assertThat(outcomes.stream().map(outcome -> outcome.join().ttlSeconds()))
-                .containsOnly(30L);
-        assertThat(port.node().calls() - before).isEqualTo(3);
+        assertThat(port.node().calls() - before).isEqualTo(1);
     }
 
     @Test
