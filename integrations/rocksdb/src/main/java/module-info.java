@@ -2,6 +2,7 @@
 module io.jangada.rocksdb {
     requires transitive io.jangada.api;
     requires transitive io.jangada.session;
+    requires io.jangada.storage;
     requires static transitive org.jspecify;
     requires rocksdbjni;
 

@@ -61,7 +61,7 @@ record GroupSurvey(
                 endpoint, host.id(), host.address(), host.cluster(), host.draining(), host.usableBytes(), replicas);
     }
 
-    /** Returns the reports with the lag of each replica behind its whole group. */
+    /** Returns the reports in which each lag refers to the commit index of the whole group. */
     List<HostReport> withLags() {
         Map<GroupId, Long> committed = new HashMap<>();
         hosts.values().forEach(host -> host.replicas()

@@ -3,6 +3,7 @@ package io.jangada.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.StateFile;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -34,14 +35,8 @@ final class RocksFolders {
         sync(requireNonNull(to.getParent()));
     }
 
-    static void sync(Path path) throws IOException {
-        // Windows cannot open a folder, and needs no sync of it.
-        if (Files.isRegularFile(path) || !System.getProperty("os.name", "").startsWith("Windows")) {
-            try (FileChannel channel = FileChannel.open(
-                    path, Files.isRegularFile(path) ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
+    static void sync(Path folder) throws IOException {
+        RealDisk.open(folder).sync();
     }
 
     /** Deletes a file or a folder with its content, if it exists. */
@@ -63,7 +58,9 @@ final class RocksFolders {
             try (InputStream in = file.open()) {
                 Files.copy(in, target);
             }
-            sync(target);
+            try (FileChannel copy = FileChannel.open(target, StandardOpenOption.WRITE)) {
+                copy.force(true);
+            }
         }
     }
 

@@ -48,7 +48,7 @@ final class ModuleDescriptorTest {
             requires("io.jangada.micrometer", "api"),
             requires("io.jangada.remote", "api", "transport", "session"),
             Map.entry("io.jangada.admin", Set.of("io.jangada")),
-            requires("io.jangada.rocksdb", "api", "session"),
+            requires("io.jangada.rocksdb", "api", "storage", "session"),
             Map.entry("io.jangada.spring", Set.of("io.jangada", "io.jangada.micrometer")),
             Map.entry(
                     "io.jangada.testkit",
