@@ -57,7 +57,7 @@ final class BackupFiles {
                 channel.force(true);
             }
             Files.move(part, file);
-            RealDisk.open(requireNonNull(file.toAbsolutePath().getParent())).sync();
+            RealDisk.syncFolder(requireNonNull(file.toAbsolutePath().getParent()));
         } catch (IOException e) {
             boolean unused = part.toFile().delete();
             throw failure("Cannot download the backup to " + file, e);

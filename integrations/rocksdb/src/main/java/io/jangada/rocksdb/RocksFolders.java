@@ -32,11 +32,7 @@ final class RocksFolders {
     /** Renames a file or folder atomically and durably. */
     static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        sync(requireNonNull(to.getParent()));
-    }
-
-    static void sync(Path folder) throws IOException {
-        RealDisk.open(folder).sync();
+        RealDisk.syncFolder(requireNonNull(to.getParent()));
     }
 
     /** Deletes a file or a folder with its content, if it exists. */

@@ -6,6 +6,7 @@ import io.jangada.api.StateSnapshot;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.LogPosition;
 import io.jangada.session.DurableStateMachine;
+import io.jangada.storage.disk.RealDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -212,7 +213,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
                 fresh.commit(at.index(), at.term(), sessions, fresh.sessions().keySet());
                 fresh.flush();
             }
-            RocksFolders.sync(staged);
+            RealDisk.syncFolder(staged);
             generation++;
             RocksFolders.rename(staged, database());
         } finally {
