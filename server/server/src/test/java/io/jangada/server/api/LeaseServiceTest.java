@@ -175,8 +175,11 @@ class LeaseServiceTest {
     @Test
     void aRenewalDoesNotWaitUntilThePreviousOneIsApplied() throws InterruptedException {
         grant(8, 30);
+        int before = port.node().calls();
         port.node().hangNext();
         renew(7);
+        // Renewals that arrive together would share the command that hangs.
+        FrameClient.await(() -> port.node().calls() > before);
         renew(8);
         assertThat(renewed.next().getID()).isEqualTo(8);
     }
