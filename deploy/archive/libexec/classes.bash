@@ -22,10 +22,13 @@ find_archive() {
   fi
 }
 
-# In an unpacked installation, all files have the same time.
-has_archive() { [ -s "$archive" ] && ! [ "$server_jar" -nt "$archive" ]; }
+# Java crashes with an archive that is too short. In an unpacked installation, all files have the same time.
+has_archive() {
+  [ -r "$archive" ] && [ -r "$archive.size" ] && [ "$(wc -c <"$archive")" = "$(cat "$archive.size")" ] &&
+    ! [ "$server_jar" -nt "$archive" ]
+}
 
-# Returns whether a server can start from this archive. Java can crash if it is incomplete.
+# Returns whether a server can start from this archive.
 archive_fits() {
   [ -s "$1" ] && "$java" ${options[@]+"${options[@]}"} -Xmx512m -XX:+UseG1GC "$require_archive" "$read_archive=$1" \
     -cp "$server_jar" io.jangada.server.command.ServerMain --version >/dev/null 2>&1
@@ -42,7 +45,9 @@ make_archive() {
     "$java" "${options[@]}" -Xmx512m -XX:+UseG1GC "$write_archive=new" -cp "$server_jar" \
       io.jangada.server.command.TrainingRun data
   ) >"$archive.log" 2>&1 </dev/null && archive_fits "$work/new"; then
-    chmod a+r "$work/new"
+    wc -c <"$work/new" >"$work/size"
+    chmod a+r "$work/new" "$work/size"
+    mv -f "$work/size" "$archive.size"
     mv -f "$work/new" "$archive"
   fi
   rm -rf "$work"

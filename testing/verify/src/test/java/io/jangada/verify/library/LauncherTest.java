@@ -73,6 +73,21 @@ final class LauncherTest {
                 .isEqualTo(trims ? 0 : 1);
     }
 
+    /** Java crashes with an archive that a full disk or an interrupted copy has shortened. */
+    @ParameterizedTest
+    @CsvSource({"whole, 5, true", "who, 5, false", "whole, '', false"})
+    void onlyACompleteClassArchiveIsUsed(String content, String size, boolean used) throws IOException {
+        String script =
+                SourceTree.root().resolve("deploy/archive/libexec/classes.bash").toString();
+        String check = """
+                . "$0"; server_jar=./server.jar java_release=25 java_version=25 chosen=
+                find_archive; printf %s "$1" >"$archive"; [ -z "$2" ] || echo "$2" >"$archive.size"
+                find_archive; echo "${archive_options[0]:-none}"
+                """;
+        assertThat(run(List.of("bash", "-euc", check, script, content, size)).output())
+                .startsWith(used ? "-XX:AOTCache=" : "none");
+    }
+
     @Test
     void aSizeWithoutAUnitIsRejected() throws IOException {
         ChildProcess.Finished finished = server("JANGADA_MEMORY=4096");
