@@ -1,5 +1,6 @@
 package io.jangada.api.internal;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -33,10 +34,22 @@ public final class FileErrors {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String remedy = remedyOf(cause);
             if (!remedy.isEmpty()) {
-                return message.contains(remedy) ? message : message.replaceFirst("\\.$", "") + ". " + remedy;
+                return message.contains(remedy) ? message : withoutEnd(message, cause) + ". " + remedy;
             }
         }
         return message;
+    }
+
+    /** Removes the final period, and Java's text for a denied file, which the remedy repeats. */
+    private static String withoutEnd(String message, Throwable cause) {
+        if (cause instanceof AccessDeniedException denied && denied.getReason() == null) {
+            for (String end : List.of(": " + cause, ": " + cause.getMessage())) {
+                if (message.endsWith(end)) {
+                    return message.substring(0, message.length() - end.length());
+                }
+            }
+        }
+        return message.replaceFirst("\\.$", "");
     }
 
     private static String remedyOf(Throwable failure) {

@@ -1,5 +1,6 @@
 package io.jangada.api.internal;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,6 +19,14 @@ class FileErrorsTest {
                 .startsWith("cannot write. The user " + System.getProperty("user.name") + " lacks the permission for "
                         + folder + ".")
                 .contains("chmod");
+    }
+
+    @Test
+    void javasTextForADeniedFileIsOmitted(@TempDir Path folder) {
+        IOException denied = new AccessDeniedException(folder.toString());
+        for (String text : List.of(denied.toString(), denied.getMessage())) {
+            assertThat(FileErrors.explained("cannot read a: " + text, denied)).startsWith("cannot read a. The user ");
+        }
     }
 
     @Test

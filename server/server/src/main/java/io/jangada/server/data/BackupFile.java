@@ -140,7 +140,7 @@ public final class BackupFile {
                     file + " is a pipe or a device. Name - as the file, and redirect the standard output");
         }
         if (Files.isDirectory(file) || (!overwrite && Files.exists(file))) {
-            throw new IOException(file + " exists already; name another file, or say --overwrite to replace it");
+            throw new IOException(file + " already exists. Name another file, or use --overwrite to replace it");
         }
     }
 

@@ -213,7 +213,7 @@ class BackupFileTest {
         byte[] cut = Arrays.copyOf(backup, 200);
         Files.writeString(file, "dear");
         assertThatThrownBy(() -> new BackupFile(file).save(() -> new ByteArrayInputStream(backup), false))
-                .hasMessageContaining("exists already; name another file, or say --overwrite");
+                .hasMessageContaining("already exists. Name another file, or use --overwrite");
         assertThatThrownBy(() -> new BackupFile(file).save(() -> new ByteArrayInputStream(cut), true))
                 .isInstanceOf(IOException.class);
         assertThat(file).hasContent("dear");
