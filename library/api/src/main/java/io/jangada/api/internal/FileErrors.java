@@ -1,6 +1,5 @@
 package io.jangada.api.internal;
 
-import java.util.List;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -10,6 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Names the cause and the remedy of a failed file operation. Java's message is often only the path. */

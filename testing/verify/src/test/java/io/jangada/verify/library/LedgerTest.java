@@ -129,7 +129,11 @@ final class LedgerTest {
     /** Repeats a command after a failure, as the manual says. A host may still be starting. */
     private void finish(List<String> command) {
         long begin = System.nanoTime();
-        for (ChildProcess.Finished run; (run = ChildProcess.run(command, folder, "", LIMIT)).exitCode() != 0; ) {
+        while (true) {
+            ChildProcess.Finished run = ChildProcess.run(command, folder, "", LIMIT);
+            if (run.exitCode() == 0) {
+                return;
+            }
             assertThat(Duration.ofNanos(System.nanoTime() - begin))
                     .as(run.output())
                     .isLessThan(LIMIT);
