@@ -193,7 +193,7 @@ class OperatorCommandsTest {
                     + cluster.peerUrl(0).replaceFirst("https?", scheme);
             assertThat(run(ExitCode.UNREACHABLE, "", "put a 1"))
                     .contains("peer port")
-                    .doesNotContain("ALPN");
+                    .doesNotContain("ALPN", "Start the server");
         }
     }
 

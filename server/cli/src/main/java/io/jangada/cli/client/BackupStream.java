@@ -10,6 +10,7 @@ import io.jangada.etcd.rpc.SnapshotRequest;
 import io.jangada.etcd.rpc.SnapshotResponse;
 import io.jangada.server.client.CallProblem;
 import io.jangada.server.client.ServerEndpoint;
+import io.jangada.server.data.BrokenTransferException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -88,7 +89,7 @@ public final class BackupStream extends InputStream {
                 if (end.isOk()) {
                     return false;
                 }
-                throw new IOException(
+                throw new BrokenTransferException(
                         "The backup from " + endpoint + " broke off: " + reason(end.asRuntimeException()),
                         end.asRuntimeException());
             }

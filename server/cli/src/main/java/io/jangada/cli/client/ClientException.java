@@ -21,13 +21,17 @@ public final class ClientException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** Returns the failure of a call for which no endpoint can be reached. */
+    /**
+     * Returns the failure of a call for which no endpoint can be reached.
+     *
+     * @param endpoints each with its reason in parentheses, unless no program listens there
+     */
     public static ClientException unreachable(List<String> endpoints) {
+        String remedy = endpoints.stream().allMatch(endpoint -> endpoint.endsWith(")"))
+                ? "Check the addresses in --endpoints."
+                : "Start the server, or name running servers with --endpoints. 'jangada dev' starts a local cluster.";
         return new ClientException(
-                Kind.UNREACHABLE,
-                "Cannot reach a server at " + String.join(", ", endpoints)
-                        + ". Start the server, or name running servers with --endpoints."
-                        + " 'jangada dev' starts a local cluster.");
+                Kind.UNREACHABLE, "Cannot reach a server at " + String.join(", ", endpoints) + ". " + remedy);
     }
 
     public Kind kind() {

@@ -80,7 +80,7 @@ public record BackupInfo(
         StateSummary state;
         try {
             state = reading.read(header, reader, memory::add);
-        } catch (BackupFormatException | CopyingStream.WriteException e) {
+        } catch (BackupFormatException | BrokenTransferException | CopyingStream.WriteException e) {
             throw e;
         } catch (IOException e) {
             throw new IOException(

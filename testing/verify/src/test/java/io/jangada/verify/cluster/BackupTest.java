@@ -193,7 +193,7 @@ final class BackupTest {
                 assertThat(client.awaitExit(LIMIT)).as(client.log()).isEqualTo(1);
                 assertThat(client.log())
                         .contains("The backup from " + endpoint + " broke off: the connection was lost")
-                        .doesNotContain("Saved", "\tat ");
+                        .doesNotContain("Saved", "near offset", "\tat ");
             }
         }
         assertThat(file).doesNotExist();
