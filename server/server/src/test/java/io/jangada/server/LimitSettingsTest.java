@@ -57,6 +57,7 @@ class LimitSettingsTest {
         try (TestServers servers = new TestServers(folder, 2, settings)) {
             servers.start(0, 1);
             for (int member = 0; member < 2; member++) {
+                servers.awaitAnnouncements(member);
                 servers.endpoint(member).kv().put(put(KEY, value));
             }
             KVBlockingStub kv = servers.endpoint(0).kv().withMaxInboundMessageSize(8 << 20);

@@ -1,5 +1,8 @@
 package io.jangada.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.etcd.rpc.MemberListRequest;
 import io.jangada.ports.FreePorts;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.cluster.ServerEvents;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -73,6 +77,18 @@ final class TestServers implements AutoCloseable, ServerEvents {
 
     ServerEndpoint endpoint(int member) {
         return ServerEndpoint.parse(address(member), Duration.ofSeconds(60));
+    }
+
+    /** Waits until this member knows the client URLs and the features of all members. */
+    void awaitAnnouncements(int member) {
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+        while (endpoint(member).cluster().memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .anyMatch(known -> known.getClientURLsCount() == 0)) {
+            assertThat(System.nanoTime() - deadline)
+                    .as("the wait for all announcements")
+                    .isNegative();
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+        }
     }
 
     /** Returns a future of the first failure that has stopped a member. */

@@ -52,7 +52,8 @@ final class AlarmCalls {
         }
         Alarm.Type type = Alarm.Type.valueOf(request.getAlarm().name());
         Alarm alarm = new Alarm(request.getMemberID(), type, "");
-        return commands.propose(commands.raise(alarm), call).thenApply(raised -> () -> List.of(encoded(alarm)));
+        return commands.propose(new AlarmChangeRequest(true, alarm), call)
+                .thenApply(raised -> () -> List.of(encoded(alarm)));
     }
 
     /** Disarms all matching alarms. Member 0 and type NONE match every alarm, which is not so in etcd. */

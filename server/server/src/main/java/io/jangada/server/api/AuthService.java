@@ -57,6 +57,7 @@ import io.jangada.server.auth.HashedPasswords;
 import io.jangada.server.auth.LoginConnection;
 import io.jangada.server.auth.Logins;
 import io.jangada.server.auth.Passwords;
+import io.jangada.server.cluster.FeatureWait;
 import io.jangada.server.cluster.LeaderWatch;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ServerError;
@@ -82,9 +83,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     AuthService(Backend backend, EtcdHeaders headers, Commands commands, ServerLimits limits) {
         this.access = backend.access();
-        this.firstUser = new FirstUserCheck(backend.store(), backend.clusterView());
+        FeatureWait features = new FeatureWait(backend.clusterView().features(), backend.requests());
+        this.firstUser = new FirstUserCheck(backend.store(), backend.clusterView(), features);
         this.passwords = new Passwords(backend.budget());
-        this.hashedPasswords = new HashedPasswords(backend.clusterView());
+        this.hashedPasswords = new HashedPasswords(backend.clusterView(), features);
         this.logins = new Logins(access, passwords);
         this.watch = backend.watch();
         this.headers = headers;
@@ -254,7 +256,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             return hash;
         }
         require(password.isEmpty(), ServerError.HASHED_PASSWORD);
-        return hashedPasswords.decode(hashed, call.eventLoop());
+        return hashedPasswords.decode(hashed, call.deadlineNanos(), call.eventLoop());
     }
 
     private static void require(boolean holds, ServerError otherwise) {
@@ -368,7 +370,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             UnaryCall<T> call, CompletableFuture<AuthRequest> request, Function<ResponseHeader, T> answer) {
         call.replyAfter(
                 firstUser
-                        .passed(call.eventLoop())
+                        .passed(call.deadlineNanos(), call.eventLoop())
                         .thenCombine(request, (passed, change) -> change)
                         .thenCompose(change -> commands.propose(change, call)),
                 changed -> answer.apply(headers.at(changed.revision())));

@@ -6,7 +6,6 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
 import io.jangada.kv.RequestRules;
 import io.jangada.kv.TxnRequests;
-import io.jangada.kv.model.Alarm;
 import io.jangada.kv.model.AlarmChangeRequest;
 import io.jangada.kv.model.KvException;
 import io.jangada.kv.model.KvRequest;
@@ -20,8 +19,8 @@ import io.jangada.server.auth.AccessControl;
 import io.jangada.server.auth.Caller;
 import io.jangada.server.cluster.ActiveAlarms;
 import io.jangada.server.cluster.ClusterFeature;
-import io.jangada.server.cluster.ClusterFeatures;
 import io.jangada.server.cluster.ClusterRequests;
+import io.jangada.server.cluster.FeatureWait;
 import io.jangada.server.cluster.IndexQuota;
 import io.jangada.server.measure.CallStage;
 import io.jangada.server.net.ServerError;
@@ -36,14 +35,11 @@ final class Commands {
     /** The largest command of a member without {@link ClusterFeature#LARGE_COMMANDS}. */
     private static final int MAX_OLD_COMMAND_BYTES = 2 << 20;
 
-    /** The members of a new cluster need a moment to announce their features. */
-    private static final Duration FEATURE_TIMEOUT = Duration.ofSeconds(3);
-
     private final KeyValueStore store;
     private final AccessControl access;
     private final ClusterRequests<KvResponse> requests;
     private final IndexQuota quota;
-    private final ClusterFeatures features;
+    private final FeatureWait features;
     private final ActiveAlarms alarms;
     private final Duration timeout;
     private final int maxRequestBytes;
@@ -55,7 +51,7 @@ final class Commands {
         this.access = backend.access();
         this.requests = backend.requests();
         this.quota = new IndexQuota(backend);
-        this.features = backend.clusterView().features();
+        this.features = new FeatureWait(backend.clusterView().features(), requests);
         this.alarms = backend.alarms();
         this.timeout = backend.limits().requestTimeout();
         this.maxRequestBytes = backend.limits().maxRequestBytes();
@@ -73,35 +69,15 @@ final class Commands {
      * election does not end the lease.
      */
     LeaseGrantRequest grant(long id, long ttlSeconds) {
-        requireLeases();
         long chosen = id == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : id;
         return new LeaseGrantRequest(chosen, Math.max(ttlSeconds, minTtlSeconds));
     }
 
-    /** Returns the command that ends a lease. */
-    LeaseRevokeRequest revoke(long id) {
-        requireLeases();
-        return new LeaseRevokeRequest(id, LeaseRevokeRequest.ANY);
-    }
-
     /** Renews a lease. The timer checks the deadline of the command. */
     CompletableFuture<Renewal> renew(long id, ScheduledExecutorService timer) {
-        requireLeases();
-        return renewals.renew(id, timer);
-    }
-
-    private void requireLeases() {
-        if (!features.isAvailable(ClusterFeature.LEASES)) {
-            throw new ServerException(ServerError.OLD_MEMBERS);
-        }
-    }
-
-    /** Returns the command that raises an alarm. */
-    AlarmChangeRequest raise(Alarm alarm) {
-        if (!features.isAvailable(ClusterFeature.ALARMS)) {
-            throw new ServerException(ServerError.OLD_MEMBERS_WITHOUT_ALARMS);
-        }
-        return new AlarmChangeRequest(true, alarm);
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        return require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, deadlineNanos, timer)
+                .thenCompose(available -> renewals.renew(id, timer));
     }
 
     /** Executes a command. The future fails if the store rejects it. */
@@ -150,13 +126,26 @@ final class Commands {
         if (command.length > maxRequestBytes) {
             return CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE));
         }
-        if (command.length <= MAX_OLD_COMMAND_BYTES) {
+        CompletableFuture<Void> readable;
+        if (command.length > MAX_OLD_COMMAND_BYTES) {
+            readable = require(ClusterFeature.LARGE_COMMANDS, ServerError.REQUEST_TOO_LARGE, deadlineNanos, timer);
+        } else if (request.content() instanceof LeaseGrantRequest || request.content() instanceof LeaseRevokeRequest) {
+            readable = require(ClusterFeature.LEASES, ServerError.OLD_MEMBERS, deadlineNanos, timer);
+        } else if (request.content() instanceof AlarmChangeRequest) {
+            readable = require(ClusterFeature.ALARMS, ServerError.OLD_MEMBERS_WITHOUT_ALARMS, deadlineNanos, timer);
+        } else {
             return quota.propose(request, command, deadlineNanos, timer);
         }
-        return features.await(ClusterFeature.LARGE_COMMANDS, FEATURE_TIMEOUT, timer)
-                .thenCompose(available -> available
-                        ? quota.propose(request, command, deadlineNanos, timer)
-                        : CompletableFuture.failedFuture(new ServerException(ServerError.REQUEST_TOO_LARGE)));
+        return readable.thenCompose(available -> quota.propose(request, command, deadlineNanos, timer));
+    }
+
+    private CompletableFuture<Void> require(
+            ClusterFeature feature, ServerError missing, long deadlineNanos, ScheduledExecutorService timer) {
+        return features.isAvailable(feature, deadlineNanos, timer).thenAccept(available -> {
+            if (!available) {
+                throw new ServerException(missing);
+            }
+        });
     }
 
     /** Returns the response, or throws {@link KvException} if the store has rejected the request. */

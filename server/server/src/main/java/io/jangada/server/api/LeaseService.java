@@ -16,6 +16,7 @@ import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.Lease;
 import io.jangada.kv.model.LeaseGrantRequest;
+import io.jangada.kv.model.LeaseRevokeRequest;
 import io.jangada.server.api.LeaseRenewals.Renewal;
 import io.jangada.server.api.call.Backend;
 import io.jangada.server.api.call.OpenStreams;
@@ -76,7 +77,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             io.jangada.etcd.rpc.LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
         UnaryCall<LeaseRevokeResponse> call = UnaryCall.begin("lease revoke", observer, limits);
         call.step(() -> call.replyAfter(
-                commands.propose(commands.revoke(request.getID()), call), revoked -> LeaseRevokeResponse.newBuilder()
+                commands.propose(new LeaseRevokeRequest(request.getID(), LeaseRevokeRequest.ANY), call),
+                revoked -> LeaseRevokeResponse.newBuilder()
                         .setHeader(headers.at(revoked.revision()))
                         .build()));
     }

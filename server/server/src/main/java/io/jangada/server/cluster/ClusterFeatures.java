@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  *   <li>Add a constant to {@link ClusterFeature}, with a level above those of all released versions.
  *   <li>Call {@link #isAvailable} before you propose the new command or write the new format. Do not call it while you
  *       apply a command: all members must get the same result, but their memberships can differ at that moment.
- *   <li>If a client needs the feature, call {@link #await} and name {@link #membersWithout} in the error.
+ *   <li>If a client needs the feature, ask {@link FeatureWait}, and name {@link #membersWithout} in the error.
  *   <li>If the feature must stay on after its first use, record that use in the store, as the first user does.
  * </ol>
  *

@@ -199,12 +199,12 @@ class LeaseServiceTest {
     @Test
     void noCommandForLeasesIsProposedWhileThereMayBeOlderMembers() throws InterruptedException {
         port.node().become(TestPort.members(0));
-        int before = port.node().calls();
+        long before = port.store().lastApplied();
         assertThatThrownBy(() -> grant(7, 30)).hasMessageContaining("Upgrade the other members");
         assertThatThrownBy(() -> revoke(7)).hasMessageContaining("Upgrade the other members");
         renew(7);
         assertThat(renewed.end()).startsWith("UNAVAILABLE").contains("Upgrade the other members");
-        assertThat(port.node().calls()).isEqualTo(before);
+        assertThat(port.store().lastApplied()).isEqualTo(before);
     }
 
     private LeaseGrantResponse grant(long id, long ttl) {
