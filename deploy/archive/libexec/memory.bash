@@ -104,6 +104,8 @@ add_server_options() {
     add_defaults -XX:MaxNewSize=64m -XX:GCTimeRatio=2
     # Otherwise, one pause cleans an eighth of the old objects, which takes half a second with ten million keys.
     add_defaults -XX:G1MixedGCCountTarget=40
+    # G1 keeps its heap up to 60 % full. With the default of 45, it marks a growing store without a break.
+    add_defaults -XX:InitiatingHeapOccupancyPercent=70
     # The server requests a collection after a burst, which must not stop it.
     add_defaults -XX:+ExplicitGCInvokesConcurrent
     tune_compiler
