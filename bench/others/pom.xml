@@ -20,10 +20,12 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
+    <curator.version>5.9.0</curator.version>
     <jraft.version>1.4.1</jraft.version>
     <kryo.version>5.6.2</kryo.version>
     <microraft.version>0.7</microraft.version>
     <ratis.version>3.3.0</ratis.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
 
     <!-- The versions that SOFAJRaft uses. The parent would otherwise replace them by those of Jangada. -->
     <jctools.version>2.1.1</jctools.version>
@@ -111,6 +113,33 @@
       <groupId>com.esotericsoftware</groupId>
       <artifactId>kryo</artifactId>
       <version>${kryo.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>${curator.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>${zookeeper.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- The server of ZooKeeper needs it, but does not declare it. -->
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <version>1.1.10.7</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -18,6 +18,8 @@
     <!-- Applications choose their own version, from 3.0. -->
     <spring-boot.version>4.0.10</spring-boot.version>
     <spring-boot3.version>3.5.7</spring-boot3.version>
+    <spring-integration.version>7.0.8</spring-integration.version>
+    <shedlock.version>7.2.1</shedlock.version>
   </properties>
 
   <dependencies>
@@ -28,6 +30,29 @@
     <dependency>
       <groupId>io.jangada</groupId>
       <artifactId>jangada-micrometer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-coordination</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- The compiler needs all modules that jangada-coordination names. -->
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -89,6 +114,12 @@
       <groupId>io.jangada</groupId>
       <artifactId>jangada-test-ports</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -22,6 +22,7 @@ enum HouseModule {
     REMOTE("io.jangada.remote"),
     ADMIN("io.jangada.admin"),
     ROCKSDB("io.jangada.rocksdb"),
+    COORDINATION("io.jangada.coordination"),
     SPRING("io.jangada.spring"),
     EXAMPLES("io.jangada.examples"),
     TESTKIT("io.jangada.testkit"),
@@ -56,7 +57,9 @@ enum HouseModule {
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case ROCKSDB -> EnumSet.of(CORE, API, STORAGE, SESSION);
-            case SPRING -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER);
+            case COORDINATION -> EnumSet.of(CORE, API, SESSION, BUNDLE, REMOTE);
+            case SPRING ->
+                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, REMOTE, COORDINATION);
             case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE, ADMIN, ROCKSDB);
             case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
             case SERVER -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, ETCD);

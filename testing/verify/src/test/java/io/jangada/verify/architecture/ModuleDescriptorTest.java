@@ -49,7 +49,8 @@ final class ModuleDescriptorTest {
             requires("io.jangada.remote", "api", "transport", "session"),
             Map.entry("io.jangada.admin", Set.of("io.jangada")),
             requires("io.jangada.rocksdb", "api", "storage", "session"),
-            Map.entry("io.jangada.spring", Set.of("io.jangada", "io.jangada.micrometer")),
+            Map.entry("io.jangada.coordination", Set.of("io.jangada", "io.jangada.remote")),
+            Map.entry("io.jangada.spring", Set.of("io.jangada", "io.jangada.micrometer", "io.jangada.coordination")),
             Map.entry(
                     "io.jangada.testkit",
                     Set.of(
@@ -102,7 +103,8 @@ final class ModuleDescriptorTest {
     void onlyWhatUsersNeedIsExported() {
         EXPORTS.forEach((name, exports) ->
                 assertThat(exports(name)).as("exports of %s", name).isEqualTo(exports));
-        for (String name : Set.of("io.jangada.node", "io.jangada.admin", "io.jangada.rocksdb")) {
+        for (String name :
+                Set.of("io.jangada.node", "io.jangada.admin", "io.jangada.rocksdb", "io.jangada.coordination")) {
             assertThat(exports(name)).containsExactly(name);
         }
     }
