@@ -24,11 +24,6 @@
       <artifactId>jangada-remote</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.jangada</groupId>
-      <artifactId>jangada-micrometer</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>

@@ -1,0 +1,202 @@
+package io.jangada.coordination;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.Timers;
+import io.jangada.api.error.RaftException;
+import io.jangada.coordination.client.ClientLoop;
+import io.jangada.coordination.client.ClientTimes;
+import io.jangada.coordination.client.GroupClient;
+import io.jangada.coordination.client.GroupLink;
+import io.jangada.coordination.state.GroupRequest;
+import io.jangada.coordination.state.StateLimits;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks, elections and singleton jobs for the instances of a program. Three instances form a group themselves, and
+ * further ones connect to it.
+ *
+ * <pre>{@code
+ * Coordination coordination = Coordination.builder()
+ *         .self(1, "10.0.0.1:7000").peer(2, "10.0.0.2:7000").peer(3, "10.0.0.3:7000")
+ *         .directory(Path.of("coordination"))
+ *         .start();
+ * coordination.runOnOne("indexer", token -> index(token));
+ * }</pre>
+ *
+ * <ul>
+ *   <li><strong>Lease</strong>: an instance has one lease, which it renews in the background. If the lease ends, the
+ *       instance loses all locks, leaderships, permits and owned entries, and opens a new lease.
+ *   <li><strong>Names</strong> have 1 to 200 characters. Each kind of object has its own names. The methods that return
+ *       an object send no request.
+ *   <li><strong>Errors</strong>: a method of a counter or a map waits for the group at most for the request timeout,
+ *       also if its thread is interrupted. It then throws a {@link RaftException}, whose {@code safeToRetry} is false
+ *       if the operation can still take effect. It throws an {@link IllegalStateException} at a limit of the group, and
+ *       after {@link #close}.
+ * </ul>
+ *
+ * <p>Thread-safe. Share one object in each process.
+ */
+public final class Coordination implements AutoCloseable {
+    final Instance instance;
+    private final String name;
+    private final @Nullable RaftNode<?> node;
+    private final Runnable closeParts;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** @param closeParts closes the link, the loop and the node */
+    Coordination(
+            String name,
+            ClientTimes times,
+            GroupLink link,
+            ClientLoop loop,
+            @Nullable RaftNode<?> node,
+            Runnable closeParts) {
+        this.instance = new Instance(new GroupClient(name, times, link, loop), times);
+        this.name = name;
+        this.node = node;
+        this.closeParts = closeParts;
+    }
+
+    /** Returns a builder for a member, a remote client, or an instance that is alone. */
+    public static CoordinationBuilder builder() {
+        return new CoordinationBuilder();
+    }
+
+    /** Returns the lock with this name. It needs memory only while a thread holds it or waits for it. */
+    public FencedLock lock(String name) {
+        return new FencedLock(instance, Instance.name("name", name));
+    }
+
+    /** Returns the semaphore with this name. All instances must name the same number of permits. */
+    public SharedSemaphore semaphore(String name, int permits) {
+        return new SharedSemaphore(instance, Instance.name("name", name), permits);
+    }
+
+    /** Returns the counter with this name. */
+    public SharedCounter counter(String name) {
+        return new SharedCounter(instance, "counter/" + Instance.name("name", name));
+    }
+
+    /** Returns the map with this name. */
+    public SharedMap map(String name) {
+        return new SharedMap(instance, Instance.name("name", name), false, Timers.NEVER);
+    }
+
+    /** Makes this instance a candidate in an election, and returns at once. */
+    public Election elect(String name, ElectionListener listener) {
+        requireNonNull(listener, "listener");
+        return join(name, tenure -> listener.elected(tenure.token()), listener::revoked);
+    }
+
+    /**
+     * Runs a job on one of the instances that make this call, and returns at once. The job is an election with this
+     * name.
+     *
+     * <ul>
+     *   <li>If the instance loses the leadership, the job is interrupted, and starts on the next leader.
+     *   <li>If the job throws an exception, the instance logs it and resigns.
+     *   <li>If the job returns, the instance remains the leader, so the job runs again only on the next one.
+     * </ul>
+     */
+    public Election runOnOne(String name, SingletonJob job) {
+        requireNonNull(job, "job");
+        return join(name, tenure -> job.run(tenure.token()), () -> {});
+    }
+
+    /**
+     * Runs a job on one instance at each multiple of a period since 1970, as {@link #schedule(String, UnaryOperator,
+     * ScheduledJob)} does. A period of one hour runs at each full hour of UTC.
+     *
+     * @param period 1 millisecond to 366 days
+     */
+    public Election schedule(String name, Duration period, ScheduledJob job) {
+        long millis = CoordinationBuilder.within("period", period, Duration.ofMillis(1), Duration.ofDays(366))
+                .toMillis();
+        return schedule(name, after -> Instant.ofEpochMilli((after.toEpochMilli() / millis + 1) * millis), job);
+    }
+
+    /**
+     * Runs a job at due times on one of the instances that make this call, and returns at once. The job is an election
+     * with this name.
+     *
+     * <ul>
+     *   <li>At most one instance claims each due time. If it stops during the run, the run is not repeated.
+     *   <li>If due times pass without a leader or during a run, the first of them runs late, and the others are
+     *       skipped.
+     *   <li>If a run throws an exception, the instance logs it and continues with the next due time.
+     * </ul>
+     *
+     * @param next returns the first due time after its argument, or null if there is none
+     */
+    public Election schedule(String name, UnaryOperator<Instant> next, ScheduledJob job) {
+        SharedCounter handled = new SharedCounter(instance, "schedule/" + name);
+        return join(
+                name, new DueTimes(name, handled, requireNonNull(next, "next"), requireNonNull(job, "job")), () -> {});
+    }
+
+    private Election join(String election, Election.Work work, Runnable revoked) {
+        return new Election(instance, Instance.name("name", election), work, revoked).start();
+    }
+
+    /**
+     * Returns the holders and waiters of all instances, at most 1,000. They are sorted by resource, and then by their
+     * position in its queue.
+     *
+     * @param prefix the start of each {@link ClaimInfo#resource}, such as {@code lock/orders}; empty for all
+     */
+    public List<ClaimInfo> claims(String prefix) {
+        if (requireNonNull(prefix, "prefix").length() > StateLimits.TEXT_CHARS) {
+            return List.of();
+        }
+        return instance.query(new GroupRequest.GetClaims(prefix, StateLimits.ROWS)).rows().stream()
+                .map(ClaimInfo::of)
+                .toList();
+    }
+
+    /** Returns the name of this instance in {@link #claims} and {@link Election#leader}. */
+    public String instanceName() {
+        return name;
+    }
+
+    /** Returns the condition of this instance. Sends no request. */
+    public CoordinationStatus status() {
+        GroupClient.Figures now = instance.client.figures();
+        return new CoordinationStatus(
+                now.problem(), now.holding(), now.waiting(), now.acquisitions(), now.losses(), now.renewals());
+    }
+
+    /**
+     * Returns the node of this member, for backups, metrics and changes of the members; empty for a remote client. Do
+     * not close it.
+     */
+    public Optional<RaftNode<?>> node() {
+        return Optional.ofNullable(node);
+    }
+
+    /**
+     * Closes the elections and jobs, ends the lease, and stops the node. Threads that still hold locks lose them, and
+     * threads that wait get an {@link IllegalStateException}. Further calls have no effect.
+     */
+    @Override
+    public void close() {
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        instance.closing = true;
+        List<Election> elections = List.copyOf(instance.elections);
+        elections.forEach(Election::stop);
+        long deadlineNanos = System.nanoTime() + instance.times.requestTimeout().toNanos();
+        elections.forEach(election -> election.awaitStop(deadlineNanos - System.nanoTime()));
+        Instance.await(instance.client.leave(), Instance.LEAVE_NANOS);
+        instance.client.close();
+        closeParts.run();
+    }
+}

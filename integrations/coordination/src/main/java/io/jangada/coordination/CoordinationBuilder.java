@@ -1,0 +1,218 @@
+package io.jangada.coordination;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.Jangada;
+import io.jangada.LocalNetwork;
+import io.jangada.coordination.client.ClientLoop;
+import io.jangada.coordination.client.ClientTimes;
+import io.jangada.coordination.client.GroupLink;
+import io.jangada.coordination.client.HeldQueries;
+import io.jangada.coordination.client.MemberLink;
+import io.jangada.coordination.client.RemoteLink;
+import io.jangada.coordination.state.CoordinationState;
+import io.jangada.coordination.state.GroupAnswer;
+import io.jangada.coordination.state.StateLimits;
+import io.jangada.remote.RemoteClient;
+import io.jangada.remote.RemoteServer;
+import io.jangada.remote.RemoteTls;
+import io.jangada.session.SessionReply;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a {@link Coordination}. Choose one of three kinds of instance:
+ *
+ * <ul>
+ *   <li>a member of the group, with {@link #self}, {@link #peer} and {@link #directory},
+ *   <li>a remote client, with {@link #connectTo},
+ *   <li>an instance without others, with {@link #alone}.
+ * </ul>
+ *
+ * <p>Not thread-safe.
+ */
+public final class CoordinationBuilder {
+    /** Clients of other groups that use a {@link RemoteServer} are refused. */
+    private static final String GROUP = "coordination";
+
+    private final List<Consumer<Jangada<?>>> nodeSettings = new ArrayList<>();
+    private List<String> servers = List.of();
+    private boolean alone;
+    private @Nullable String clientAddress;
+    private @Nullable RemoteTls clientTls;
+    private @Nullable String instanceName;
+    private Duration timeToLive = Duration.ofSeconds(10);
+    private Duration requestTimeout = Duration.ofSeconds(10);
+
+    CoordinationBuilder() {}
+
+    /** Sets the id of this member, and the {@code host:port} at which the other members reach it. */
+    public CoordinationBuilder self(long id, String address) {
+        requireNonNull(address, "address");
+        return node(node -> node.self(id, address));
+    }
+
+    /** Names another of the first members. All of them must name the same ids and addresses. */
+    public CoordinationBuilder peer(long id, String address) {
+        requireNonNull(address, "address");
+        return node(node -> node.peer(id, address));
+    }
+
+    /** Sets the data folder of this member. It must survive restarts. */
+    public CoordinationBuilder directory(Path path) {
+        requireNonNull(path, "path");
+        return node(node -> node.directory(path));
+    }
+
+    /** Changes other settings of the node of this member, such as TLS between the members. Runs in {@link #start}. */
+    public CoordinationBuilder node(Consumer<Jangada<?>> settings) {
+        nodeSettings.add(requireNonNull(settings, "settings"));
+        return this;
+    }
+
+    /** Lets this member accept remote clients at a {@code host:port}, which differs from that of {@link #self}. */
+    public CoordinationBuilder serveClients(String address) {
+        clientAddress = requireNonNull(address, "address");
+        return this;
+    }
+
+    /**
+     * Makes this instance a remote client, which needs no port and no folder.
+     *
+     * @param addresses the addresses that the members pass to {@link #serveClients}. Name all of them
+     */
+    public CoordinationBuilder connectTo(List<String> addresses) {
+        if (requireNonNull(addresses, "addresses").isEmpty()) {
+            throw new IllegalArgumentException("addresses is empty. Name the members, as in 10.0.0.1:7100");
+        }
+        servers = List.copyOf(addresses);
+        return this;
+    }
+
+    /** Encrypts the connections between remote clients and members. Set it on both sides. */
+    public CoordinationBuilder clientTls(RemoteTls tls) {
+        clientTls = requireNonNull(tls, "tls");
+        return this;
+    }
+
+    /** Makes this instance its own group in memory, for development. Its locks exclude no other instance. */
+    public CoordinationBuilder alone() {
+        alone = true;
+        return this;
+    }
+
+    /** Sets the name of this instance in lists and logs. The default is the process id and the host name. */
+    public CoordinationBuilder instanceName(String name) {
+        instanceName = Instance.name("name", name);
+        return this;
+    }
+
+    /**
+     * Sets the time after which the group takes the locks of this instance if it gets no renewal, from one second to
+     * one hour. The default is 10 seconds. Below 5 seconds, the failure of the group's leader can cost the locks.
+     */
+    public CoordinationBuilder timeToLive(Duration time) {
+        timeToLive = Duration.ofMillis(within(
+                        "timeToLive",
+                        time,
+                        Duration.ofMillis(StateLimits.LEAST_TIME_TO_LIVE_MILLIS),
+                        Duration.ofMillis(StateLimits.MOST_TIME_TO_LIVE_MILLIS))
+                .toMillis());
+        return this;
+    }
+
+    /** Sets the longest wait for an answer of the group, from one second to one hour. The default is 10 seconds. */
+    public CoordinationBuilder requestTimeout(Duration time) {
+        requestTimeout = within("requestTimeout", time, Duration.ofSeconds(1), Duration.ofHours(1));
+        return this;
+    }
+
+    static Duration within(String name, Duration time, Duration least, Duration most) {
+        if (requireNonNull(time, name).compareTo(least) < 0 || time.compareTo(most) > 0) {
+            throw new IllegalArgumentException(name + " is " + time + "; it must be " + least + " to " + most);
+        }
+        return time;
+    }
+
+    /**
+     * Starts the instance. Does not wait for the others, so they can start in any order.
+     *
+     * @throws IOException if the folder, a port or a TLS file cannot be used
+     * @throws IllegalStateException if the settings are those of no kind of instance, or of two
+     */
+    public Coordination start() throws IOException {
+        if (Stream.of(alone, !servers.isEmpty(), !nodeSettings.isEmpty())
+                        .filter(chosen -> chosen)
+                        .count()
+                != 1) {
+            throw new IllegalStateException("Cannot start a Coordination: it needs exactly one way to find its group."
+                    + " Call self, peer and directory for a member, connectTo for a remote client, or alone");
+        } else if (!servers.isEmpty() && clientAddress != null) {
+            throw new IllegalStateException("Cannot serve clients on a remote client. Omit serveClients or connectTo");
+        }
+        String name = instanceName != null ? instanceName : defaultName();
+        ClientTimes times = new ClientTimes(timeToLive, requestTimeout);
+        Deque<Runnable> parts = new ArrayDeque<>();
+        Runnable closeParts = () -> parts.forEach(Runnable::run);
+        try {
+            ClientLoop loop = new ClientLoop();
+            parts.push(loop::close);
+            HeldQueries node = servers.isEmpty() ? startMember(loop, parts) : null;
+            GroupLink link = node == null ? connect(times) : new MemberLink(node, times, loop);
+            parts.push(link::close);
+            return new Coordination(name, times, link, loop, node == null ? null : node.plain(), closeParts);
+        } catch (IOException | RuntimeException | Error e) {
+            closeParts.run();
+            throw e;
+        }
+    }
+
+    private HeldQueries startMember(ClientLoop loop, Deque<Runnable> parts) throws IOException {
+        HeldQueries node = startNode(alone ? List.of(CoordinationBuilder::inMemory) : nodeSettings, loop);
+        parts.push(node::close);
+        if (clientAddress != null) {
+            RemoteServer.Builder<GroupAnswer> server =
+                    RemoteServer.builder(node, GroupAnswer.CODEC).group(GROUP).queries(node::answer);
+            parts.push((clientTls == null ? server : server.tls(clientTls)).start(clientAddress)::close);
+        }
+        return node;
+    }
+
+    static void inMemory(Jangada<?> node) {
+        node.self(1, "alone:1").inMemory().network(new LocalNetwork());
+    }
+
+    static HeldQueries startNode(List<Consumer<Jangada<?>>> settings, ClientLoop loop) throws IOException {
+        CoordinationState state = new CoordinationState();
+        Jangada<SessionReply<GroupAnswer>> builder = Jangada.builder(state.inSessions());
+        settings.forEach(setting -> setting.accept(builder));
+        return new HeldQueries(builder.start(), state, loop);
+    }
+
+    private GroupLink connect(ClientTimes times) throws IOException {
+        RemoteClient.Builder<GroupAnswer> client =
+                RemoteClient.builder(servers, GroupAnswer.CODEC).group(GROUP).options(times.sessionOptions());
+        return new RemoteLink((clientTls == null ? client : client.tls(clientTls)).start());
+    }
+
+    private static String defaultName() {
+        String host;
+        try {
+            host = InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            host = "unknown";
+        }
+        String name = ProcessHandle.current().pid() + "@" + host;
+        return name.substring(0, Math.min(name.length(), StateLimits.NAME_CHARS));
+    }
+}

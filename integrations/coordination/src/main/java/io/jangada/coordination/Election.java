@@ -1,0 +1,211 @@
+package io.jangada.coordination;
+
+import io.jangada.coordination.client.Claim;
+import io.jangada.coordination.state.GroupRequest;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The candidacy of this instance for a role or a job. The candidates lead in the order of their arrival, and one that
+ * loses the leadership becomes a candidate again. An election has one thread, which keeps the JVM running until
+ * {@link #close}. Thread-safe.
+ */
+public final class Election implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
+    /** The pause after a failure, so that a job that fails at once does not load the group. */
+    private static final long PAUSE_MILLIS = 1_000;
+
+    /** One period of leadership. */
+    static final class Tenure {
+        private final Claim claim;
+        private final CountDownLatch over = new CountDownLatch(1);
+
+        private Tenure(Claim claim) {
+            this.claim = claim;
+        }
+
+        long token() {
+            return claim.token().join();
+        }
+
+        /** Does not depend on the interrupt status, which code of the user may have cleared. */
+        boolean isOver() {
+            return over.getCount() == 0 || !claim.isValid();
+        }
+    }
+
+    /** The work of a leader. The leadership continues after it has returned. */
+    interface Work {
+        void run(Tenure tenure) throws Exception;
+    }
+
+    private final Instance instance;
+    private final String resource;
+    private final Work work;
+    private final Runnable revoked;
+    private final Thread thread;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** The lock of this object guards both, so that an interrupt reaches only the work of its tenure. */
+    private @Nullable Claim candidacy;
+
+    private @Nullable Tenure tenure;
+
+    Election(Instance instance, String name, Work work, Runnable revoked) {
+        this.instance = instance;
+        this.resource = "election/" + name;
+        this.work = work;
+        this.revoked = revoked;
+        this.thread = new Thread(this::run, "jangada-election-" + name);
+    }
+
+    Election start() {
+        instance.elections.add(this);
+        if (instance.closing) {
+            instance.elections.remove(this);
+            throw new IllegalStateException("Cannot join " + resource + ": the Coordination is closed");
+        }
+        thread.setDaemon(false);
+        thread.start();
+        return this;
+    }
+
+    private void run() {
+        try {
+            for (Claim claim = stand(); claim != null; claim = stand()) {
+                boolean succeeded = lead(claim);
+                Instance.await(instance.client.release(claim), Instance.LEAVE_NANOS);
+                if (!succeeded && awaitOrInterrupt(closed, PAUSE_MILLIS)) {
+                    return;
+                }
+            }
+        } finally {
+            instance.elections.remove(this);
+            stopped.complete(null);
+        }
+    }
+
+    /** Returns a new claim, or null if this election is closed. */
+    private synchronized @Nullable Claim stand() {
+        candidacy = closed.getCount() == 0 ? null : instance.start(resource, 1, 1, true);
+        return candidacy;
+    }
+
+    /** Waits for the leadership, and keeps it until it ends. Returns false after a failure. */
+    private boolean lead(Claim claim) {
+        Tenure current = new Tenure(claim);
+        try {
+            if (Instance.result(claim.token()) == 0 || !begin(current)) {
+                return true;
+            }
+        } catch (IllegalStateException e) {
+            LOG.error("This instance cannot join {}, and tries again: {}", resource, e.getMessage());
+            return false;
+        }
+        claim.lost().thenRun(() -> end(current));
+        try {
+            work.run(current);
+            while (!current.isOver()) {
+                awaitOrInterrupt(current.over, Long.MAX_VALUE);
+            }
+            return true;
+        } catch (Exception | Error e) {
+            boolean stopping = current.isOver();
+            if (!stopping) {
+                LOG.error("The leader of {} has failed, and resigns", resource, e);
+            } else if (!(e instanceof InterruptedException)) {
+                LOG.warn("The leader of {} has failed after the end of its leadership", resource, e);
+            }
+            return stopping;
+        } finally {
+            end(current);
+            Thread.interrupted();
+            Instance.logFailure("The listener of " + resource, revoked);
+        }
+    }
+
+    /** Returns whether the latch has opened. */
+    private static boolean awaitOrInterrupt(CountDownLatch latch, long millis) {
+        try {
+            return latch.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            return latch.getCount() == 0;
+        }
+    }
+
+    private synchronized boolean begin(Tenure next) {
+        candidacy = null;
+        tenure = closed.getCount() == 0 || next.isOver() ? null : next;
+        return tenure != null;
+    }
+
+    private synchronized void end(@Nullable Tenure ending) {
+        if (ending != null && ending.equals(tenure)) {
+            tenure = null;
+            ending.over.countDown();
+            thread.interrupt();
+        }
+    }
+
+    /** Returns whether this instance leads at this moment. Sends no request. */
+    public boolean isLeader() {
+        return token().isPresent();
+    }
+
+    /** Returns the fencing token of this instance, or empty if it does not lead. Sends no request. */
+    public synchronized OptionalLong token() {
+        return tenure == null || tenure.isOver() ? OptionalLong.empty() : OptionalLong.of(tenure.token());
+    }
+
+    /**
+     * Returns the name of the instance that the group has as the leader, or empty if it has none. Fails as
+     * {@link Coordination} describes.
+     */
+    public Optional<String> leader() {
+        // The exact name comes before all names that start with it.
+        return instance.query(new GroupRequest.GetClaims(resource, 1)).rows().stream()
+                .filter(row -> row.name().equals(resource) && row.token() != 0)
+                .map(row -> ClaimInfo.of(row).instance())
+                .findFirst();
+    }
+
+    /** Ends the leadership of this instance, if it leads, and makes it the last candidate. Returns at once. */
+    public synchronized void resign() {
+        end(tenure);
+    }
+
+    /** Starts {@link #close} without waiting. */
+    synchronized void stop() {
+        closed.countDown();
+        resign();
+        if (candidacy != null) {
+            instance.client.release(candidacy);
+        }
+    }
+
+    void awaitStop(long nanos) {
+        if (!thread.equals(Thread.currentThread()) && !Instance.await(stopped, nanos)) {
+            LOG.warn(
+                    "The thread {} still runs after its close. Return from a job when it is interrupted",
+                    thread.getName());
+        }
+    }
+
+    /**
+     * Ends the candidacy. Interrupts a job that runs, and waits for it at most for the request timeout. The next leader
+     * starts after the job has returned, or after the {@link Coordination} is closed.
+     */
+    @Override
+    public void close() {
+        stop();
+        awaitStop(instance.times.requestTimeout().toNanos());
+    }
+}

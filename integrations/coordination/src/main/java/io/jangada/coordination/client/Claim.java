@@ -1,0 +1,59 @@
+package io.jangada.coordination.client;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt to get permits of a resource, from its request to its end. The public methods are thread-safe. */
+public final class Claim {
+    final String resource;
+    final int capacity;
+    final int permits;
+    final boolean waits;
+    final String thread;
+    final CompletableFuture<Long> token = new CompletableFuture<>();
+    final CompletableFuture<Void> lost = new CompletableFuture<>();
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** The lease in which the claim was sent; null while there is none. */
+    volatile @Nullable OwnerLease lease;
+
+    volatile boolean released;
+
+    /** The command in progress. A claim has at most one, so a release never passes its acquisition. */
+    GroupCalls.@Nullable Pending command;
+
+    long id;
+
+    /** @param waits false if the claim ends at once when the permits are not free */
+    public Claim(String resource, int capacity, int permits, boolean waits, String thread) {
+        this.resource = resource;
+        this.capacity = capacity;
+        this.permits = permits;
+        this.waits = waits;
+        this.thread = thread;
+    }
+
+    /** Returns the future of the token, which is 0 if the claim ends without its permits. */
+    public CompletableFuture<Long> token() {
+        return token;
+    }
+
+    /** Returns a future that completes if the lease ends while the claim holds. */
+    public CompletableFuture<Void> lost() {
+        return lost;
+    }
+
+    boolean isGranted() {
+        return token.isDone() && !token.isCompletedExceptionally() && token.join() != 0;
+    }
+
+    /** Returns whether the claim holds its permits at this moment. */
+    public boolean isValid() {
+        // A granted claim never gets another lease, so the grant is read first.
+        if (!isGranted()) {
+            return false;
+        }
+        OwnerLease held = lease;
+        return !released && held != null && held.isValid();
+    }
+}

@@ -1,0 +1,156 @@
+package io.jangada.coordination.client;
+
+import io.jangada.coordination.state.GroupAnswer;
+import io.jangada.coordination.state.GroupRequest;
+import io.jangada.session.SessionClock;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The work of an instance, without blocking. Thread-safe: each method passes its work to the loop. */
+public final class GroupClient {
+    /** The counts of claims and renewals, and the reason why the instance has no lease, or null if it has one. */
+    public record Figures(
+            @Nullable String problem, long holding, long waiting, long acquisitions, long losses, long renewals) {}
+
+    private final ClientTimes times;
+    private final SessionClock loop;
+    private final GroupCalls calls;
+    private final ClaimKeeper claims;
+    private final LeaseKeeper leases;
+    private final Set<MapWatch> watches = new HashSet<>();
+    private volatile boolean closed;
+
+    /** @param loop runs one task at a time, and tasks without a delay in the order of the calls */
+    public GroupClient(String instance, ClientTimes times, GroupLink link, SessionClock loop) {
+        this.times = times;
+        this.loop = loop;
+        this.calls = new GroupCalls(link, loop, times);
+        this.claims = new ClaimKeeper(calls, loop, this::gone);
+        this.leases = new LeaseKeeper(instance, times, calls, loop, claims);
+        loop.after(0, leases::open);
+    }
+
+    private void gone(OwnerLease lease) {
+        leases.gone(lease);
+    }
+
+    public void acquire(Claim claim) {
+        loop.after(0, () -> {
+            if (closed) {
+                claim.token.completeExceptionally(GroupCalls.closedException());
+                claim.ended.complete(null);
+            } else {
+                claims.acquire(claim);
+            }
+        });
+    }
+
+    /** Ends a claim that holds or waits. The future completes when the group has removed it, or its lease has ended. */
+    public CompletableFuture<Void> release(Claim claim) {
+        claim.released = true;
+        loop.after(0, () -> claims.release(claim));
+        return claim.ended;
+    }
+
+    public CompletableFuture<GroupAnswer> command(GroupRequest command) {
+        return onLoop(() -> calls.command(command, times.requestTimeout()));
+    }
+
+    public CompletableFuture<GroupAnswer> query(GroupRequest query) {
+        return onLoop(() -> calls.query(query, times.requestTimeout()));
+    }
+
+    /** Sends a command for the current owner. Between two leases, waits for the next one. */
+    public CompletableFuture<GroupAnswer> ownedCommand(LongFunction<GroupRequest> forOwner) {
+        long deadlineNanos = loop.nanoTime() + times.requestTimeout().toNanos();
+        return onLoop(() -> sendOwned(forOwner, deadlineNanos));
+    }
+
+    private CompletableFuture<GroupAnswer> sendOwned(LongFunction<GroupRequest> forOwner, long deadlineNanos) {
+        OwnerLease lease = leases.current();
+        long restNanos = deadlineNanos - loop.nanoTime();
+        if (closed || restNanos <= 0) {
+            return CompletableFuture.failedFuture(
+                    closed ? GroupCalls.closedException() : GroupCalls.notSent(leases.problem()));
+        } else if (lease == null) {
+            return leases.next(restNanos).thenCompose(opened -> sendOwned(forOwner, deadlineNanos));
+        }
+        return calls.command(forOwner.apply(lease.owner), Duration.ofNanos(restNanos))
+                .thenCompose(answer -> {
+                    if (answer.status() != GroupAnswer.Status.GONE) {
+                        return CompletableFuture.completedFuture(answer);
+                    }
+                    gone(lease);
+                    return sendOwned(forOwner, deadlineNanos);
+                });
+    }
+
+    private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> start) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<T> result = turn.thenCompose(reached -> start.get());
+        loop.after(0, () -> turn.complete(null));
+        return result;
+    }
+
+    /** Reports the entries of a map and then its changes, until the result is run. */
+    public Runnable listen(String map, BiConsumer<String, @Nullable String> listener, Executor callbacks) {
+        MapWatch watch = new MapWatch(map, listener, calls, loop, callbacks);
+        synchronized (watches) {
+            if (closed) {
+                throw GroupCalls.closedException();
+            } else if (watches.size() >= ClientTimes.LISTENERS) {
+                throw new IllegalStateException("Cannot listen to the map " + map + ": this instance has "
+                        + watches.size() + " listeners, which is the limit. Close unused ones");
+            }
+            watches.add(watch);
+        }
+        loop.after(0, () -> watch.ask(-1));
+        return () -> {
+            watch.stop();
+            synchronized (watches) {
+                watches.remove(watch);
+            }
+        };
+    }
+
+    public Figures figures() {
+        OwnerLease lease = leases.current();
+        return new Figures(
+                lease == null ? leases.problem() : lease.isValid() ? null : "The lease has lapsed",
+                claims.holding.get(),
+                claims.waiting.get(),
+                claims.acquisitions.get(),
+                claims.losses.get(),
+                leases.renewals.get());
+    }
+
+    /** Ends the current lease, as if its time were over. */
+    public CompletableFuture<Void> endLease(String reason) {
+        return onLoop(() -> leases.endNow(reason).thenRun(() -> {}));
+    }
+
+    /** Ends the lease and fails the waiters. The future completes after the attempt to tell the group. */
+    public CompletableFuture<Void> leave() {
+        synchronized (watches) {
+            closed = true;
+            watches.forEach(MapWatch::stop);
+        }
+        return onLoop(() -> {
+            CompletableFuture<?> ended = leases.close();
+            claims.close();
+            return ended.thenRun(() -> {});
+        });
+    }
+
+    /** Fails the requests that still have no answer after {@link #leave}. */
+    public void close() {
+        loop.after(0, calls::close);
+    }
+}

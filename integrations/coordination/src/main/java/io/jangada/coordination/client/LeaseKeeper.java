@@ -1,0 +1,182 @@
+package io.jangada.coordination.client;
+
+import io.jangada.coordination.state.GroupAnswer;
+import io.jangada.coordination.state.GroupRequest;
+import io.jangada.session.SessionClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps one lease for an instance: opens it, renews it, ends it in time, and then opens the next one. */
+final class LeaseKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    interface Listener {
+        void opened(OwnerLease lease);
+
+        void ended();
+    }
+
+    private final String instance;
+    private final ClientTimes times;
+    private final GroupCalls calls;
+    private final SessionClock loop;
+    private final Listener listener;
+    private volatile @Nullable OwnerLease current;
+    private volatile String problem = "The group has not answered yet";
+    final AtomicLong renewals = new AtomicLong();
+    private final List<CompletableFuture<Void>> awaitingLease = new ArrayList<>();
+    private long nextWarningNanos;
+    private boolean closed;
+
+    LeaseKeeper(String instance, ClientTimes times, GroupCalls calls, SessionClock loop, Listener listener) {
+        this.instance = instance;
+        this.times = times;
+        this.calls = calls;
+        this.loop = loop;
+        this.listener = listener;
+        this.nextWarningNanos = loop.nanoTime();
+    }
+
+    /** Returns the lease, which may have lapsed during a pause, or null between two leases. Thread-safe. */
+    @Nullable
+    OwnerLease current() {
+        return current;
+    }
+
+    /** Returns the latest reason for having no lease. Thread-safe. */
+    String problem() {
+        return problem;
+    }
+
+    /** Returns a future that completes with the next lease, at the close, or after a time. */
+    CompletableFuture<Void> next(long timeoutNanos) {
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        awaitingLease.add(next);
+        loop.after(timeoutNanos, () -> {
+            next.complete(null);
+            awaitingLease.removeIf(CompletableFuture::isDone);
+        });
+        return next;
+    }
+
+    private void wakeAwaiting() {
+        List<CompletableFuture<Void>> all = List.copyOf(awaitingLease);
+        awaitingLease.clear();
+        all.forEach(next -> next.complete(null));
+    }
+
+    private Duration timeout() {
+        return Duration.ofNanos(times.validNanos());
+    }
+
+    /** If the outcome is unknown, the group may have an owner without an instance. It holds nothing and expires. */
+    void open() {
+        if (closed) {
+            return;
+        }
+        long sentNanos = loop.nanoTime();
+        calls.urgent(new GroupRequest.Open(instance, times.timeToLive().toMillis()), timeout())
+                .thenApply(GroupAnswer::accepted)
+                .whenComplete((answer, failure) -> {
+                    if (closed) {
+                        return;
+                    } else if (failure != null) {
+                        failedToOpen(String.valueOf(GroupCalls.cause(failure).getMessage()));
+                        return;
+                    }
+                    OwnerLease lease = new OwnerLease(answer.number(), loop, sentNanos + times.validNanos());
+                    current = lease;
+                    renewLater(lease, sentNanos);
+                    listener.opened(lease);
+                    wakeAwaiting();
+                    watch(lease);
+                });
+    }
+
+    private void failedToOpen(String reason) {
+        problem = reason;
+        if (loop.nanoTime() - nextWarningNanos >= 0) {
+            nextWarningNanos = loop.nanoTime() + WARNING_PAUSE_NANOS;
+            LOG.warn("The instance {} gets no locks and keeps trying: {}", instance, reason);
+        }
+        loop.after(ClientTimes.RETRY_NANOS, this::open);
+    }
+
+    private void renewLater(OwnerLease lease, long previousNanos) {
+        loop.after(Math.max(1, previousNanos + times.renewalNanos() - loop.nanoTime()), () -> renew(lease));
+    }
+
+    private void renew(OwnerLease lease) {
+        if (!lease.isValid()) {
+            return;
+        }
+        // The group restarts the time to live at some time after the sending. The answer can be much later.
+        long sentNanos = loop.nanoTime();
+        renewals.incrementAndGet();
+        calls.urgent(new GroupRequest.Renew(lease.owner), timeout()).thenAccept(answer -> {
+            if (answer.status() == GroupAnswer.Status.DONE) {
+                lease.extendTo(sentNanos + times.validNanos());
+            } else {
+                gone(lease);
+            }
+        });
+        renewLater(lease, sentNanos);
+    }
+
+    private void watch(OwnerLease lease) {
+        if (lease.isValid()) {
+            loop.after(Math.max(1, lease.restNanos()), () -> watch(lease));
+        } else if (end(
+                lease,
+                "No renewal had an answer within " + timeout().toMillis() + " ms. Check the network, the pauses of"
+                        + " this process, and that a majority of the members runs")) {
+            // The holders keep the rest of the time to live to stop their work.
+            loop.after(times.timeToLive().toNanos() - times.validNanos(), () -> endInGroup(lease));
+        }
+    }
+
+    void gone(OwnerLease lease) {
+        end(lease, "The group has ended the lease: its time to live has passed, or a backup was restored");
+    }
+
+    /** Ends the current lease here and in the group. The future completes after the attempt to tell the group. */
+    CompletableFuture<?> endNow(String reason) {
+        OwnerLease lease = current;
+        return lease != null && end(lease, reason) ? endInGroup(lease) : CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns false if the lease has ended before. */
+    private boolean end(OwnerLease lease, String reason) {
+        if (!lease.equals(current)) {
+            return false;
+        }
+        lease.end();
+        problem = reason;
+        current = null;
+        if (!closed) {
+            LOG.warn("The instance {} has lost its lease, and with it all locks. {}", instance, reason);
+        }
+        listener.ended();
+        open();
+        return true;
+    }
+
+    private CompletableFuture<?> endInGroup(OwnerLease lease) {
+        return calls.urgent(new GroupRequest.Close(lease.owner), timeout());
+    }
+
+    CompletableFuture<?> close() {
+        closed = true;
+        problem = "The Coordination is closed";
+        wakeAwaiting();
+        return endNow(problem);
+    }
+}

@@ -1,0 +1,354 @@
+package io.jangada.coordination.state;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.api.Timers;
+import io.jangada.coordination.state.GroupAnswer.Row;
+import io.jangada.coordination.state.GroupAnswer.Status;
+import io.jangada.session.SessionLimits;
+import io.jangada.session.SessionStateMachine;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine. Each running instance is an owner with one time to live, and its claims and owned entries end with
+ * it. The leader's timers count that time.
+ */
+public final class CoordinationState implements StateMachine<GroupAnswer> {
+    /** The limits are part of the state, so they must never change. */
+    private static final SessionLimits SESSIONS = new SessionLimits(600_000, 100_000, 16_384, 64L << 20);
+
+    private static final int SNAPSHOT_FORMAT = 0x4A434F31;
+    private static final long TOKENS_PER_MILLI = 1_000;
+
+    private record Owner(String instance, Countdown life) {}
+
+    private final transient Wakeups wakeups = new Wakeups();
+    private final transient RecentChanges changes = new RecentChanges();
+    private transient LongSupplier logTimeMillis = () -> 0;
+
+    /** The index of the entry that is being applied, or was applied last. */
+    private transient long index;
+
+    private final Map<Long, Owner> owners = new TreeMap<>();
+    private final Map<String, Long> counters = new TreeMap<>();
+    private ClaimTable claims = newClaims();
+    private MapTable maps = newMaps();
+    private long lastToken;
+
+    /** The time until the first grant after a restore; null if it is over. */
+    private @Nullable Countdown afterRestore;
+
+    /** The latest time in the log, and the term of its leader. */
+    private long clockMillis;
+
+    private long clockTerm;
+    private long nextStepMillis = Timers.NEVER;
+
+    /** Returns this state inside sessions, as a node runs it. Call it once. */
+    public SessionStateMachine<GroupAnswer> inSessions() {
+        SessionStateMachine<GroupAnswer> machine = new SessionStateMachine<>(this, GroupAnswer.CODEC, SESSIONS);
+        logTimeMillis = machine::logTimeMillis;
+        return machine;
+    }
+
+    public Wakeups wakeups() {
+        return wakeups;
+    }
+
+    private ClaimTable newClaims() {
+        return new ClaimTable(this::nextToken, owner -> wakeups.wake(owner));
+    }
+
+    private MapTable newMaps() {
+        return new MapTable(entry -> {
+            changes.add(index, entry);
+            wakeups.wake(entry.map());
+        });
+    }
+
+    /**
+     * A restore takes the whole state back, so a counter alone would repeat tokens. The log time of the sessions comes
+     * from the clocks of the members, and continues after a restore.
+     */
+    private long nextToken() {
+        lastToken = Math.max(lastToken + 1, logTimeMillis.getAsLong() * TOKENS_PER_MILLI);
+        return lastToken;
+    }
+
+    @Override
+    public GroupAnswer apply(long entryIndex, long term, byte[] command) {
+        index = entryIndex;
+        if (term != clockTerm && !owners.isEmpty()) {
+            nextStepMillis = 0; // The clock of the new leader may lag far behind.
+        }
+        try {
+            return execute(GroupRequest.decode(command));
+        } catch (IOException e) {
+            return unreadable(e);
+        }
+    }
+
+    /** Returns the answer to bytes that are no request. */
+    public static GroupAnswer unreadable(IOException why) {
+        return GroupAnswer.rejected("A member cannot read the request: "
+                + Objects.requireNonNullElse(why.getMessage(), "it is too short")
+                + ". Upgrade the members before the remote clients");
+    }
+
+    private GroupAnswer execute(GroupRequest request) {
+        if (request instanceof GroupRequest.Acquire acquire) {
+            return owners.containsKey(acquire.owner()) ? claims.acquire(acquire) : GroupAnswer.of(Status.GONE);
+        } else if (request instanceof GroupRequest.Release release) {
+            claims.release(release.owner(), release.claim());
+            return GroupAnswer.of(owners.containsKey(release.owner()) ? Status.DONE : Status.GONE);
+        } else if (request instanceof GroupRequest.Renew renew) {
+            return renew(renew.owner());
+        } else if (request instanceof GroupRequest.Open open) {
+            return open(open);
+        } else if (request instanceof GroupRequest.Close close) {
+            end(close.owner());
+            return GroupAnswer.of(Status.DONE);
+        } else if (request instanceof GroupRequest.Put put) {
+            return put.owner() == 0 || owners.containsKey(put.owner()) ? maps.put(put) : GroupAnswer.of(Status.GONE);
+        } else if (request instanceof GroupRequest.Add add) {
+            return add(add.counter(), add.delta());
+        } else if (request instanceof GroupRequest.Swap swap) {
+            return count(swap.counter()) == swap.expected()
+                    ? set(swap.counter(), swap.value())
+                    : GroupAnswer.of(Status.REFUSED);
+        }
+        return GroupAnswer.rejected("The request is a query. Send it as a read");
+    }
+
+    private GroupAnswer open(GroupRequest.Open open) {
+        long millis = open.timeToLiveMillis();
+        if (millis < StateLimits.LEAST_TIME_TO_LIVE_MILLIS || millis > StateLimits.MOST_TIME_TO_LIVE_MILLIS) {
+            return GroupAnswer.rejected("The time to live is " + millis + " ms. Use one second to one hour");
+        } else if (owners.size() >= StateLimits.OWNERS) {
+            return GroupAnswer.rejected("The group has " + owners.size()
+                    + " instances, which is the limit. Share one Coordination in each program");
+        }
+        if (afterRestore != null && afterRestore.totalMillis < millis) {
+            afterRestore = new Countdown(millis); // The backup can be older than this time to live.
+        }
+        long id = nextToken();
+        owners.put(id, new Owner(open.instance(), new Countdown(millis)));
+        nextStepMillis = 0;
+        return GroupAnswer.of(Status.DONE, id);
+    }
+
+    private GroupAnswer renew(long id) {
+        Owner owner = owners.get(id);
+        if (owner == null) {
+            return GroupAnswer.of(Status.GONE);
+        }
+        owner.life.restart();
+        nextStepMillis = 0; // Also ends the wait for a clock that was set back.
+        return GroupAnswer.of(Status.DONE);
+    }
+
+    private void end(long owner) {
+        owners.remove(owner);
+        claims.releaseAll(owner);
+        maps.removeOwned(owner);
+    }
+
+    private long count(String counter) {
+        return counters.getOrDefault(counter, 0L);
+    }
+
+    private GroupAnswer add(String counter, long delta) {
+        try {
+            return set(counter, Math.addExact(count(counter), delta));
+        } catch (ArithmeticException e) {
+            return GroupAnswer.rejected("Cannot add " + delta + " to the counter " + counter + ": it has the value "
+                    + count(counter) + ", and the sum exceeds a long. Use another counter");
+        }
+    }
+
+    private GroupAnswer set(String counter, long value) {
+        if (value == 0) {
+            counters.remove(counter);
+        } else if (counters.size() < StateLimits.COUNTERS || counters.containsKey(counter)) {
+            counters.put(counter, value);
+        } else {
+            return GroupAnswer.rejected("Cannot create " + counter + ": the group has " + counters.size()
+                    + " counters and schedules, which is the limit. Set unused counters to 0");
+        }
+        return GroupAnswer.of(Status.DONE, value);
+    }
+
+    /** Answers a query. Call it on the thread that applies commands. */
+    public GroupAnswer query(GroupRequest request) {
+        if (request instanceof GroupRequest.AwaitGrants grants) {
+            return claims.grantsAfter(grants.owner(), grants.afterToken());
+        } else if (request instanceof GroupRequest.AwaitChanges await) {
+            List<Row> rows = await.afterIndex() > index ? null : changes.after(await.map(), await.afterIndex());
+            return rows == null
+                    ? new GroupAnswer(Status.WHOLE, index, null, maps.rows(await.map()))
+                    : new GroupAnswer(rows.isEmpty() ? Status.WAITING : Status.DONE, index, null, rows);
+        } else if (request instanceof GroupRequest.GetCount get) {
+            return GroupAnswer.of(Status.DONE, count(get.counter()));
+        } else if (request instanceof GroupRequest.GetValue get) {
+            return GroupAnswer.of(Status.DONE, maps.value(get.map(), get.key()));
+        } else if (request instanceof GroupRequest.GetMap get) {
+            return new GroupAnswer(Status.WHOLE, index, null, maps.rows(get.map()));
+        } else if (request instanceof GroupRequest.GetClaims get) {
+            return claims.list(
+                    get.prefix(), Math.min(get.rows(), StateLimits.ROWS), id -> requireNonNull(owners.get(id))
+                            .instance);
+        }
+        return GroupAnswer.rejected("The request is a command. Send it in a session");
+    }
+
+    /** A nearly full disk must not take locks from their holders. */
+    @Override
+    public boolean freesSpace(byte[] command) {
+        try {
+            GroupRequest request = GroupRequest.decode(command);
+            return request instanceof GroupRequest.Renew
+                    || request instanceof GroupRequest.Release
+                    || request instanceof GroupRequest.Close;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public long nextTimerMillis() {
+        return Math.min(nextStepMillis, maps.nextEndMillis());
+    }
+
+    @Override
+    public void timeReached(long entryIndex, long term, long epochMillis) {
+        index = entryIndex;
+        long step = term == clockTerm ? Math.max(0, epochMillis - clockMillis) : 0;
+        clockMillis = epochMillis;
+        clockTerm = term;
+        long wait = Timers.NEVER;
+        for (long id : List.copyOf(owners.keySet())) {
+            Countdown life = requireNonNull(owners.get(id)).life;
+            if (life.advance(step)) {
+                end(id);
+            } else {
+                wait = Math.min(wait, life.nextStepMillis());
+            }
+        }
+        if (afterRestore != null && afterRestore.advance(step)) {
+            afterRestore = null;
+            claims.resume();
+        } else if (afterRestore != null) {
+            wait = Math.min(wait, afterRestore.nextStepMillis());
+        }
+        nextStepMillis = wait == Timers.NEVER ? Timers.NEVER : epochMillis + wait;
+        maps.removeEnded(epochMillis);
+    }
+
+    @Override
+    public void batchApplied(long lastIndex) {
+        index = lastIndex;
+    }
+
+    @Override
+    public Optional<StateSnapshot> snapshot() {
+        byte[] start = WireText.bytes(this::writeAllButMaps);
+        WireText.Content entries = maps.copy();
+        return Optional.of(new StateSnapshot() {
+            @Override
+            public void writeTo(OutputStream stream) throws IOException {
+                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(stream));
+                out.write(start);
+                entries.writeTo(out);
+                out.flush();
+            }
+
+            @Override
+            public void close() {}
+        });
+    }
+
+    private void writeAllButMaps(DataOutputStream out) throws IOException {
+        out.writeInt(SNAPSHOT_FORMAT);
+        for (long number : new long[] {index, lastToken, clockMillis, clockTerm, nextStepMillis}) {
+            out.writeLong(number);
+        }
+        out.writeBoolean(afterRestore != null);
+        if (afterRestore != null) {
+            afterRestore.writeTo(out);
+        }
+        out.writeInt(owners.size());
+        for (Map.Entry<Long, Owner> owner : owners.entrySet()) {
+            out.writeLong(owner.getKey());
+            out.writeUTF(owner.getValue().instance);
+            owner.getValue().life.writeTo(out);
+        }
+        out.writeInt(counters.size());
+        for (Map.Entry<String, Long> counter : counters.entrySet()) {
+            out.writeUTF(counter.getKey());
+            out.writeLong(counter.getValue());
+        }
+        claims.writeTo(out);
+    }
+
+    @Override
+    public void restore(long snapshotIndex, long term, InputStream state) throws IOException {
+        DataInputStream in = new DataInputStream(state);
+        if (in.readInt() != SNAPSHOT_FORMAT) {
+            throw new IOException("Cannot restore the snapshot: it is not from jangada-coordination, or from a later"
+                    + " version. Use the data folder or a backup of a Coordination of this version");
+        }
+        long takenAtIndex = in.readLong();
+        index = snapshotIndex;
+        lastToken = in.readLong();
+        clockMillis = in.readLong();
+        clockTerm = in.readLong();
+        nextStepMillis = in.readLong();
+        afterRestore = in.readBoolean() ? Countdown.read(in) : null;
+        owners.clear();
+        for (int count = in.readInt(); count > 0; count--) {
+            owners.put(in.readLong(), new Owner(in.readUTF(), Countdown.read(in)));
+        }
+        counters.clear();
+        for (int count = in.readInt(); count > 0; count--) {
+            counters.put(in.readUTF(), in.readLong());
+        }
+        claims = newClaims();
+        claims.read(in);
+        maps = newMaps();
+        maps.read(in);
+        if (takenAtIndex != snapshotIndex) {
+            leaveBackup();
+        }
+        changes.reset(index);
+        wakeups.wakeAll();
+    }
+
+    /**
+     * Only a backup is restored at another index than its own. It has claims that were released since, and lacks
+     * holders that are still valid. So all owners end, and no claim is granted until those holders have noticed.
+     */
+    private void leaveBackup() {
+        claims.suspend();
+        long longest = afterRestore == null ? StateLimits.LEAST_TIME_TO_LIVE_MILLIS : afterRestore.totalMillis;
+        for (long id : List.copyOf(owners.keySet())) {
+            longest = Math.max(longest, requireNonNull(owners.get(id)).life.totalMillis);
+            end(id);
+        }
+        afterRestore = new Countdown(longest);
+        nextStepMillis = 0;
+    }
+}

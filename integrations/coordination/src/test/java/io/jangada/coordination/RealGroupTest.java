@@ -1,0 +1,170 @@
+package io.jangada.coordination;
+
+import static io.jangada.coordination.Eventually.hold;
+import static io.jangada.coordination.Eventually.onThread;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.api.RaftNode;
+import io.jangada.api.error.RaftException;
+import io.jangada.ports.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members with folders and ports, and remote clients. The time to live is too long to end during a test. */
+@Timeout(180)
+final class RealGroupTest {
+    private final List<String> addresses = FreePorts.addresses(6);
+    private final List<Coordination> started = new ArrayList<>();
+    private final Path folder;
+
+    RealGroupTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void close() {
+        started.stream()
+                .map(instance -> onThread("close", () -> {
+                    instance.close();
+                    return instance;
+                }))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static CoordinationBuilder patient() {
+        return Coordination.builder().timeToLive(Duration.ofHours(1)).requestTimeout(Duration.ofMinutes(1));
+    }
+
+    private Coordination start(CoordinationBuilder builder) throws IOException {
+        started.add(builder.start());
+        return started.get(started.size() - 1);
+    }
+
+    private CoordinationBuilder member(int self, int members, String data) {
+        CoordinationBuilder builder =
+                patient().directory(folder.resolve(data + self)).serveClients(addresses.get(2 + self));
+        for (int id = 1; id <= members; id++) {
+            builder = id == self ? builder.self(id, addresses.get(id - 1)) : builder.peer(id, addresses.get(id - 1));
+        }
+        return builder;
+    }
+
+    private static long takeAndRelease(Coordination instance) {
+        FencedLock lock = instance.lock("a");
+        while (true) {
+            try {
+                hold(lock);
+                long token = lock.token();
+                lock.unlock();
+                return token;
+            } catch (LockLostException shortLease) {
+                assertThat(lock.isHeldByCurrentThread()).isFalse();
+                try {
+                    lock.unlock();
+                } catch (IllegalMonitorStateException ended) {
+                    assertThat(instance.instance.holds).isEmpty();
+                }
+            }
+        }
+    }
+
+    @Test
+    void remoteClientsKeepTheirLocksAndWaitsWhenTheLeaderStops() throws Exception {
+        Coordination holder = start(patient().connectTo(addresses.subList(3, 6)));
+        Coordination waiter = start(patient().connectTo(addresses.subList(3, 6)));
+        assertThat(holder.status().connected()).isFalse();
+        List<Coordination> members =
+                List.of(start(member(1, 3, "n")), start(member(2, 3, "n")), start(member(3, 3, "n")));
+        hold(holder.lock("a"));
+        long token = holder.lock("a").token();
+        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        waiter.map("m").listen((key, value) -> heard.add(key + "=" + value));
+        holder.map("m").owned().put("holder", "up");
+        assertThat(heard.take()).isEqualTo("holder=up");
+        CompletableFuture<Long> next = onThread("waiter", () -> takeAndRelease(waiter));
+        Eventually.claims(members.get(0), 2);
+
+        Eventually.until(() -> members.stream().anyMatch(member -> {
+            boolean leads = member.node().orElseThrow().status().raft().leads();
+            if (leads) {
+                member.close();
+            }
+            return leads;
+        }));
+        assertThat(holder.counter("c").addAndGet(1)).isOne();
+        assertThat(holder.lock("a").token()).isEqualTo(token);
+        assertThat(next).isNotDone();
+        holder.lock("a").unlock();
+        assertThat(next.get()).isGreaterThan(token);
+        holder.close();
+        assertThat(heard.take()).isEqualTo("holder=null");
+    }
+
+    private Path backUp(Coordination member) throws IOException {
+        RaftNode<?> node = member.node().orElseThrow();
+        try (InputStream snapshot = node.exportSnapshot(node.takeSnapshot().join())) {
+            Files.copy(snapshot, folder.resolve("backup"));
+        }
+        return folder.resolve("backup");
+    }
+
+    /** The wait after a restore is the time to live, so it is short here, and no step needs a lease to last. */
+    @Test
+    void tokensGrowAfterARestoreAndInANewGroupFromABackup() throws Exception {
+        Coordination member = start(member(1, 1, "old").timeToLive(Duration.ofSeconds(2)));
+        member.counter("c").addAndGet(7);
+        Path backup = backUp(member);
+        List<Long> tokens = new ArrayList<>();
+        member.counter("c").addAndGet(1);
+        IntStream.range(0, 20).forEach(i -> tokens.add(takeAndRelease(member)));
+        try (InputStream in = Files.newInputStream(backup)) {
+            member.node().orElseThrow().restoreSnapshot(in, Duration.ofMinutes(1));
+        }
+        tokens.add(takeAndRelease(member));
+        assertThat(member.counter("c").get()).isEqualTo(7);
+        member.close();
+        Coordination again = start(member(1, 1, "new").node(node -> node.initialState(backup)));
+        tokens.add(takeAndRelease(again));
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void withoutAGroupEachCallEndsAndSaysWhy() throws Exception {
+        for (CoordinationBuilder builder : List.of(member(1, 3, "n"), patient().connectTo(addresses.subList(5, 6)))) {
+            Coordination lonely = start(builder.requestTimeout(Duration.ofSeconds(1)));
+            assertThat(lonely.lock("a").tryLock()).isFalse();
+            assertThat(lonely.status().connected()).isFalse();
+            assertThatThrownBy(() -> lonely.counter("c").addAndGet(1))
+                    .isInstanceOfSatisfying(RaftException.class, why -> assertThat(why.safeToRetry())
+                            .isTrue());
+            assertThatThrownBy(() -> lonely.map("m").owned().put("k", "v")).hasMessageContaining("majority");
+        }
+    }
+
+    @Test
+    void wrongSettingsFailAtTheStartAndLeaveNothingOpen() throws Exception {
+        assertThatThrownBy(Coordination.builder()::start).hasMessageContaining("exactly one way");
+        assertThatThrownBy(member(1, 1, "n").alone()::start).hasMessageContaining("exactly one way");
+        assertThatThrownBy(() -> patient().timeToLive(Duration.ofMillis(999)))
+                .hasMessageContaining("timeToLive is PT0.999S");
+        assertThatThrownBy(member(1, 1, "n").serveClients(addresses.get(0))::start)
+                .hasMessageContaining("Cannot listen");
+        assertThat(takeAndRelease(start(member(1, 1, "n")))).isPositive();
+        assertThat(takeAndRelease(start(patient().alone()))).isPositive();
+    }
+}

@@ -1,0 +1,185 @@
+package io.jangada.coordination.simulation;
+
+import static io.jangada.coordination.simulation.VirtualGroup.MILLI;
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.coordination.client.ClientTimes;
+import io.jangada.coordination.simulation.VirtualGroup.Member;
+import io.jangada.coordination.state.CoordinationState;
+import io.jangada.coordination.state.GroupAnswer;
+import io.jangada.coordination.state.GroupRequest;
+import io.jangada.storage.PortableSnapshot;
+import io.jangada.testkit.history.Budget;
+import io.jangada.testkit.history.CheckResult;
+import io.jangada.testkit.history.LinearizabilityChecker;
+import io.jangada.testkit.history.Operation;
+import io.jangada.testkit.sim.SimRandom;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One seed: three members and two remote clients work under partitions, lost and late messages, pauses, restarts and
+ * clocks that drift. Each third seed restores backups; the others have wall clocks that differ and are set.
+ */
+public final class ChaosRun {
+    private static final int INSTANCES = 5;
+    private static final long CHAOS = 40_000 * MILLI;
+    private static final long HEALING = 30_000 * MILLI;
+    private static final ClientTimes TIMES = new ClientTimes(Duration.ofSeconds(3), Duration.ofSeconds(4));
+
+    final HolderLedger ledger = new HolderLedger();
+    final List<Operation<GroupRequest, GroupAnswer>> history = new ArrayList<>();
+    int restores;
+
+    private final VirtualGroup group;
+    private final SimRandom chance;
+    private final boolean restoring;
+    private final Map<Integer, VirtualInstance> instances = new TreeMap<>();
+    private byte @Nullable [] backup;
+    private long nextClockStep;
+
+    ChaosRun(long seed) {
+        this.group = new VirtualGroup(seed);
+        this.chance = group.chance;
+        this.restoring = seed % 3 == 0;
+    }
+
+    /** Returns the violations of a seed. Tests of planted bugs call this in another class loader. */
+    public static List<String> violations(long seed) {
+        return new ChaosRun(seed).run();
+    }
+
+    List<String> run() {
+        for (int number = 1; number <= INSTANCES; number++) {
+            start(number);
+        }
+        group.loss = chance.chance(0.3) ? 0.001 : 0.03;
+        group.time.after(2_000 * MILLI, this::fault);
+        runUntil(CHAOS);
+        group.loss = 0;
+        instances.values().forEach(instance -> instance.stopping = true);
+        runUntil(CHAOS + HEALING);
+        if (ledger.violations.isEmpty()) {
+            checkAtRest();
+        }
+        return ledger.violations;
+    }
+
+    private void runUntil(long nanos) {
+        while (group.time.now() < nanos && ledger.violations.isEmpty()) {
+            group.time.runNext();
+        }
+    }
+
+    private VirtualInstance instance(int number) {
+        return requireNonNull(instances.get(number));
+    }
+
+    /** The rates of two clocks differ by up to 9.5 %. */
+    private void start(int number) {
+        VirtualProcess process = new VirtualProcess(group.time, chance.pick(List.of(0.955, 1.0, 1.045)), !restoring);
+        process.wallOffsetMillis += restoring ? chance.between(-500, 500) : chance.between(-100_000, 100_000);
+        VirtualInstance instance = new VirtualInstance(group, number, process, TIMES, ledger);
+        instances.put(number, instance);
+        instance.work(history);
+        instance.stopping = group.time.now() >= CHAOS;
+    }
+
+    private void fault() {
+        if (group.time.now() >= CHAOS) {
+            return;
+        }
+        group.time.after(chance.exponential(1_500 * MILLI), this::fault);
+        int number = chance.chance(0.2)
+                ? group.leader().map(leader -> leader.number).orElse(1)
+                : 1 + chance.below(INSTANCES);
+        VirtualProcess process = instance(number).process;
+        long duration = chance.between(100, 5_000) * MILLI;
+        int kind = chance.below(6);
+        if (kind <= 1 && group.isolated.add(number)) {
+            group.time.after(duration, () -> heal(number));
+        } else if (kind == 2) {
+            process.pause(duration);
+        } else if (kind == 3 && process.alive) {
+            process.alive = false;
+            group.time.after(duration, () -> start(number));
+        } else if (kind >= 4 && restoring) {
+            group.leader().ifPresent(leader -> leader.process.run(() -> backUpOrRestore(leader)));
+        } else if (kind >= 4 && group.time.now() >= nextClockStep) {
+            nextClockStep = group.time.now() + 2 * TIMES.timeToLive().toNanos();
+            // The longest step also expires all sessions.
+            long step = chance.pick(List.of(-3_600_000L, -5_000L, 5_000L, 60_000L, 900_000L));
+            group.leader().ifPresent(leader -> leader.process.wallOffsetMillis += step);
+        }
+    }
+
+    private void heal(int number) {
+        group.isolated.remove(number);
+        if (number <= VirtualGroup.SIZE) {
+            group.connect(number);
+        }
+    }
+
+    private void backUpOrRestore(Member leader) {
+        if (backup != null && chance.chance(0.7)) {
+            leader.local
+                    .restore(
+                            PortableSnapshot.asBackup(new ByteArrayInputStream(backup)),
+                            Runnable::run,
+                            Duration.ofSeconds(3))
+                    .future()
+                    .thenRun(() -> restores++);
+            return;
+        }
+        leader.snapshots.newest().ifPresent(snapshot -> {
+            try (InputStream exported = PortableSnapshot.export(leader.snapshots, snapshot)) {
+                backup = exported.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private void checkAtRest() {
+        CoordinationState state = group.leader().orElseThrow().state;
+        Map<String, String> entries = new TreeMap<>();
+        state.query(new GroupRequest.GetMap("map"))
+                .rows()
+                .forEach(row -> entries.put(row.name(), requireNonNull(row.text())));
+        List<GroupAnswer.Row> claims =
+                state.query(new GroupRequest.GetClaims("", 10)).rows();
+        for (VirtualInstance instance : instances.values()) {
+            if (instance.openClaims > 0) {
+                ledger.violations.add("a waiter is not served: instance " + instance.number + ", "
+                        + instance.client.figures() + ", claims " + claims);
+            } else if (!instance.heard.equals(entries)) {
+                ledger.violations.add("a listener has " + instance.heard + " instead of " + entries);
+            }
+        }
+        if (!claims.isEmpty()) {
+            ledger.violations.add("a claim has no thread: " + claims);
+        }
+        if (!restoring) {
+            Budget steps = new Budget(20_000_000, 2_000_000, Duration.ofHours(1));
+            CheckResult result = new LinearizabilityChecker<>(new CounterAndMapModel(), steps)
+                    .check(history.stream()
+                            .filter(operation -> operation.happened() || !isRead(operation.input()))
+                            .toList());
+            if (!result.linearizable()) {
+                ledger.violations.add("not linearizable: " + result.verdict() + " " + result.explanation());
+            }
+        }
+    }
+
+    private static boolean isRead(GroupRequest request) {
+        return request instanceof GroupRequest.GetCount || request instanceof GroupRequest.GetValue;
+    }
+}

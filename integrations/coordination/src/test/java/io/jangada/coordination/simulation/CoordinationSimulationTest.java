@@ -1,0 +1,142 @@
+package io.jangada.coordination.simulation;
+
+import static io.jangada.coordination.simulation.VirtualGroup.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.coordination.client.Claim;
+import io.jangada.coordination.client.ClientTimes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The promises of locks, counters and maps under faults. All times are virtual. */
+final class CoordinationSimulationTest {
+    private static final ClientTimes DEFAULT = new ClientTimes(Duration.ofSeconds(10), Duration.ofSeconds(10));
+    private static final long SECOND = 1_000 * MILLI;
+
+    private final HolderLedger ledger = new HolderLedger();
+
+    @Test
+    void thePromisesHoldUnderFaults() {
+        int seeds = Integer.getInteger("coordination.seeds", Boolean.getBoolean("jangada.long") ? 3_000 : 30);
+        int grants = 0;
+        int losses = 0;
+        int restores = 0;
+        for (long seed = 1; seed <= seeds; seed++) {
+            ChaosRun run = new ChaosRun(seed);
+            assertThat(run.run()).as("violations of seed %d", seed).isEmpty();
+            grants += run.ledger.grants;
+            losses += run.ledger.losses;
+            restores += run.restores;
+        }
+        assertThat(grants).isGreaterThan(50 * seeds);
+        assertThat(losses).isGreaterThan(seeds);
+        assertThat(restores).isGreaterThan(seeds / 6);
+    }
+
+    @Test
+    void aSeedRepeatsItsRun() {
+        ChaosRun first = new ChaosRun(7);
+        ChaosRun second = new ChaosRun(7);
+        first.run();
+        second.run();
+        assertThat(second.history).isEqualTo(first.history).isNotEmpty();
+    }
+
+    private List<VirtualInstance> start(VirtualGroup group) {
+        List<VirtualInstance> instances = new ArrayList<>();
+        for (int number = 1; number <= 3; number++) {
+            VirtualProcess process = new VirtualProcess(group.time, 1, true);
+            process.wallOffsetMillis += group.chance.between(-200_000, 200_000);
+            instances.add(new VirtualInstance(group, number, process, DEFAULT, ledger));
+        }
+        run(group, 5 * SECOND + group.chance.between(0, 3 * SECOND));
+        return instances;
+    }
+
+    private static void run(VirtualGroup group, long nanos) {
+        long end = group.time.now() + nanos;
+        group.time.at(end, () -> {});
+        while (group.time.now() < end) {
+            group.time.runNext();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void aChangeOfTheLeaderLosesNoLock(long seed) {
+        VirtualGroup group = new VirtualGroup(seed);
+        List<VirtualInstance> instances = start(group);
+        List<Claim> claims = instances.stream()
+                .map(instance ->
+                        instance.claim("lock" + instance.number, 1, true).claim())
+                .toList();
+        run(group, SECOND);
+        for (int round = 0; round < 10; round++) {
+            VirtualGroup.Member leader = group.leader().orElseThrow();
+            leader.process.pause(3 * SECOND);
+            run(group, 4 * SECOND + group.chance.between(0, 3 * SECOND));
+            assertThat(group.leader().orElseThrow().number).isNotEqualTo(leader.number);
+        }
+        assertThat(claims).allMatch(Claim::isValid);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    void theLockOfADeadHolderMovesAfterItsTimeToLive(long seed) {
+        VirtualGroup group = new VirtualGroup(seed);
+        List<VirtualInstance> instances = new ArrayList<>(start(group));
+        // The holder leads the group in each second seed, so that an election comes first.
+        VirtualInstance holder = instances.remove((group.leader().orElseThrow().number - 1 + (int) (seed % 2)) % 3);
+        holder.claim("job", 1, true);
+        run(group, SECOND);
+        Claim next = instances.get(0).claim("job", 1, true).claim();
+        holder.process.alive = false;
+        run(group, 7 * SECOND);
+        assertThat(next.isValid()).isFalse();
+        run(group, 4 * SECOND);
+        assertThat(next.isValid()).isTrue();
+    }
+
+    /** Counts the entries of the log, which has the renewals and the times of the leader. */
+    @Test
+    void holdersAndWaitersAddNoEntries() {
+        long[] entries = new long[2];
+        for (int busy = 0; busy < 2; busy++) {
+            VirtualGroup group = new VirtualGroup(1);
+            List<VirtualInstance> instances = start(group);
+            for (int i = 0; i < busy * 1_000; i++) {
+                instances.get(i % 3).claim("lock" + i / 2, 1, true);
+            }
+            run(group, 5 * SECOND);
+            long before = group.member(1).local.status().appliedIndex();
+            run(group, 60 * SECOND);
+            entries[busy] = group.member(1).local.status().appliedIndex() - before;
+        }
+        assertThat(ledger.grants).isEqualTo(500);
+        assertThat(entries[1]).isBetween(entries[0] * 9 / 10, entries[0] * 11 / 10);
+    }
+
+    @Test
+    void aWaiterGetsTheLockWithTheReleaseAndNotWithATimer() {
+        VirtualGroup group = new VirtualGroup(1);
+        List<VirtualInstance> instances = start(group);
+        VirtualProcess outside = new VirtualProcess(group.time, 1, true);
+        List<VirtualInstance> pair = List.of(instances.get(0), new VirtualInstance(group, 4, outside, DEFAULT, ledger));
+        HolderLedger.Holder holder = pair.get(0).claim("lock", 1, true);
+        for (int round = 1; round <= 20; round++) {
+            run(group, 100 * MILLI);
+            HolderLedger.Holder next = pair.get(round % 2).claim("lock", 1, true);
+            run(group, group.chance.between(100 * MILLI, SECOND));
+            assertThat(next.claim().isValid()).isFalse();
+            ledger.released(holder);
+            pair.get((round + 1) % 2).client.release(holder.claim());
+            run(group, 80 * MILLI);
+            assertThat(next.claim().isValid()).as("round %d", round).isTrue();
+            holder = next;
+        }
+    }
+}

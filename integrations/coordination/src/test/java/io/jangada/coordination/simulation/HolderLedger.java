@@ -1,0 +1,47 @@
+package io.jangada.coordination.simulation;
+
+import io.jangada.coordination.client.Claim;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sees the holders of all instances at the same virtual time, and checks each new one against the others. */
+final class HolderLedger {
+    record Holder(int instance, VirtualProcess process, String resource, int permits, Claim claim) {}
+
+    final List<String> violations = new ArrayList<>();
+    private final List<Holder> holders = new ArrayList<>();
+    private final Map<String, Long> lastTokens = new HashMap<>();
+    int grants;
+    int losses;
+
+    void granted(Holder holder, int capacity) {
+        grants++;
+        holder.claim.lost().thenRun(() -> losses++);
+        holders.removeIf(other -> !other.process.alive || other.claim.lost().isDone());
+        int valid = holder.permits;
+        int untold = holder.permits;
+        for (Holder other : holders) {
+            if (other.resource.equals(holder.resource)) {
+                valid += other.claim.isValid() ? other.permits : 0;
+                untold += other.process.isPaused() ? 0 : other.permits;
+            }
+        }
+        if (valid > capacity) {
+            violations.add("two valid holders: instance " + holder.instance + " gets " + holder.resource);
+        } else if (untold > capacity) {
+            violations.add("a holder was not told before instance " + holder.instance + " got " + holder.resource);
+        }
+        long token = holder.claim.token().join();
+        Long last = lastTokens.put(holder.resource, token);
+        if (capacity == 1 && last != null && token <= last) {
+            violations.add("a token has not grown: " + holder.resource + " has " + token + " after " + last);
+        }
+        holders.add(holder);
+    }
+
+    void released(Holder holder) {
+        holders.remove(holder);
+    }
+}
