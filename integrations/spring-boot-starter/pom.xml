@@ -49,12 +49,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- The compiler needs all modules that jangada-coordination names. -->
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
       <version>${spring-boot.version}</version>

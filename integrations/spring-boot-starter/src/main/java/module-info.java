@@ -1,7 +1,9 @@
 /** A node in a Spring Boot application. See {@link io.jangada.spring.JangadaAutoConfiguration}. */
 module io.jangada.spring {
     requires transitive io.jangada;
+    requires static io.jangada.coordination;
     requires io.jangada.micrometer;
+    requires static net.javacrumbs.shedlock.core;
     requires static org.jspecify;
     requires org.slf4j;
     requires spring.beans;
@@ -11,6 +13,7 @@ module io.jangada.spring {
     requires static spring.boot.health;
     requires spring.context;
     requires spring.core;
+    requires static spring.integration.core;
 
     exports io.jangada.spring;
 

@@ -109,14 +109,14 @@ record BuilderSettings(JangadaProperties properties) {
     }
 
     /** Paths are bound as texts, because Spring would first look for a relative path on the class path. */
-    private static Path path(String name, @Nullable String value, String remedy) {
+    static Path path(String name, @Nullable String value, String remedy) {
         if (value == null || value.isBlank()) {
             throw invalid(name, value, "It is missing. " + remedy);
         }
         return Path.of(value);
     }
 
-    private static <T> void set(String name, @Nullable T value, Consumer<T> setter) {
+    static <T> void set(String name, @Nullable T value, Consumer<T> setter) {
         try {
             if (value != null) {
                 setter.accept(value);
@@ -126,7 +126,8 @@ record BuilderSettings(JangadaProperties properties) {
         }
     }
 
-    private static RuntimeException invalid(String name, @Nullable Object value, String reason) {
-        return new InvalidConfigurationPropertyValueException("jangada." + name, value, reason);
+    static RuntimeException invalid(String name, @Nullable Object value, String reason) {
+        String prefix = name.startsWith(CoordinationProperties.PREFIX) ? "" : "jangada.";
+        return new InvalidConfigurationPropertyValueException(prefix + name, value, reason);
     }
 }

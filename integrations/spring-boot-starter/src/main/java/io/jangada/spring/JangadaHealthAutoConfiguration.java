@@ -21,8 +21,8 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnSingleCandidate(type = "io.jangada.spring.NodeHealth$Source")
 public final class JangadaHealthAutoConfiguration {
     private static final String BEAN = "jangadaHealthIndicator";
-    private static final String BOOT_3 = "org.springframework.boot.actuate.health.HealthIndicator";
-    private static final String BOOT_4 = "org.springframework.boot.health.contributor.HealthIndicator";
+    static final String BOOT_3 = "org.springframework.boot.actuate.health.HealthIndicator";
+    static final String BOOT_4 = "org.springframework.boot.health.contributor.HealthIndicator";
 
     JangadaHealthAutoConfiguration() {}
 
@@ -33,6 +33,10 @@ public final class JangadaHealthAutoConfiguration {
         @Bean(BEAN)
         @ConditionalOnMissingBean(name = BEAN)
         HealthIndicator indicator(NodeHealth.Source source) {
+            return of(source);
+        }
+
+        static HealthIndicator of(NodeHealth.Source source) {
             return () -> {
                 NodeHealth health = source.current();
                 return Health.status(health.status())
@@ -50,6 +54,10 @@ public final class JangadaHealthAutoConfiguration {
         @Bean(BEAN)
         @ConditionalOnMissingBean(name = BEAN)
         org.springframework.boot.actuate.health.HealthIndicator indicator(NodeHealth.Source source) {
+            return of(source);
+        }
+
+        static org.springframework.boot.actuate.health.HealthIndicator of(NodeHealth.Source source) {
             return () -> {
                 NodeHealth health = source.current();
                 return org.springframework.boot.actuate.health.Health.status(health.status())

@@ -139,7 +139,10 @@ class StarterTest {
     private ConfigurableApplicationContext start(Class<?> beans, String... properties) {
         return new SpringApplicationBuilder(Shop.class, beans)
                 .properties("spring.main.banner-mode=off", "jangada.id=1", "jangada.members.1=127.0.0.1:0")
-                .properties("jangada.request-timeout=1m", "jangada.shutdown-timeout=1m")
+                .properties(
+                        "jangada.request-timeout=1m",
+                        "jangada.shutdown-timeout=1m",
+                        "jangada-coordination.enabled=false")
                 .properties("jangada.directory=" + folder.resolve("data"), "jangada.timing.election-timeout=5m")
                 .properties(properties)
                 .run();

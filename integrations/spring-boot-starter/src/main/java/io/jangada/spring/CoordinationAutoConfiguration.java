@@ -1,0 +1,189 @@
+package io.jangada.spring;
+
+import io.jangada.coordination.ClaimInfo;
+import io.jangada.coordination.Coordination;
+import io.jangada.coordination.CoordinationBuilder;
+import io.jangada.coordination.CoordinationStatus;
+import io.jangada.remote.RemoteTls;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+/**
+ * Starts a {@link Coordination} if {@code jangada-coordination} is on the class path, and adds the adapters for the
+ * frameworks that are there too. Each bean yields to one of the application.
+ */
+@AutoConfiguration(after = JangadaAutoConfiguration.class)
+@ConditionalOnClass(name = "io.jangada.coordination.Coordination")
+@ConditionalOnProperty(
+        name = {"jangada.enabled", "jangada-coordination.enabled"},
+        havingValue = "true",
+        matchIfMissing = true)
+@EnableConfigurationProperties(CoordinationProperties.class)
+final class CoordinationAutoConfiguration {
+    private static final String PREFIX = CoordinationProperties.PREFIX;
+    private static final String INDICATOR = "jangadaCoordinationHealthIndicator";
+    private static final String LOCK_REGISTRY = "org.springframework.integration.support.locks.LockRegistry";
+
+    @Bean
+    @ConditionalOnMissingBean
+    Coordination jangadaCoordination(
+            CoordinationProperties own,
+            JangadaProperties properties,
+            ObjectProvider<JangadaCustomizer> customizers,
+            BeanFactory beans)
+            throws IOException {
+
+        CoordinationBuilder builder = Coordination.builder();
+        BuilderSettings.set(PREFIX + ".instance-name", own.instanceName(), builder::instanceName);
+        BuilderSettings.set(PREFIX + ".time-to-live", own.timeToLive(), builder::timeToLive);
+        BuilderSettings.set(PREFIX + ".request-timeout", own.requestTimeout(), builder::requestTimeout);
+        if (own.alone()) {
+            return builder.alone().start();
+        }
+        BuilderSettings.set(PREFIX + ".client-tls", own.clientTls(), files -> builder.clientTls(tls(files)));
+        if (!own.connectTo().isEmpty()) {
+            return builder.connectTo(own.connectTo()).start();
+        }
+        requireMember(properties, beans);
+        BuilderSettings.set(PREFIX + ".serve-clients", own.serveClients(), builder::serveClients);
+        return builder.node(node -> {
+                    new BuilderSettings(properties).applyTo(node);
+                    customizers.orderedStream().forEach(customizer -> customizer.customize(node));
+                })
+                .start();
+    }
+
+    private static void requireMember(JangadaProperties properties, BeanFactory beans) {
+        if (beans.containsBean("jangadaNode") || beans.containsBean("jangadaHost")) {
+            throw BuilderSettings.invalid(
+                    PREFIX + ".connect-to",
+                    null,
+                    "It is missing, and the node of the application uses jangada.members. Set it, define a Coordination"
+                            + " bean with its own port and folder, or set jangada-coordination.enabled=false");
+        } else if (properties.id() == null) {
+            throw BuilderSettings.invalid(
+                    "id",
+                    null,
+                    "It is missing. Set jangada.id, jangada.members and jangada.directory for a member,"
+                            + " jangada-coordination.connect-to for a remote client, or jangada-coordination.alone=true"
+                            + " for development");
+        }
+    }
+
+    private static RemoteTls tls(CoordinationProperties.ClientTls files) {
+        String remedy = "TLS needs all three files: certificate, key and authorities";
+        return RemoteTls.mutual(
+                BuilderSettings.path(PREFIX + ".client-tls.certificate", files.certificate(), remedy),
+                BuilderSettings.path(PREFIX + ".client-tls.key", files.key(), remedy),
+                BuilderSettings.path(PREFIX + ".client-tls.authorities", files.authorities(), remedy));
+    }
+
+    @Bean
+    CoordinationMeters jangadaCoordinationMetrics(Coordination coordination, BeanFactory beans) {
+        return new CoordinationMeters(
+                coordination, !beans.containsBean("jangadaMetrics") && !beans.containsBean("jangadaHostMetrics"));
+    }
+
+    /** An instance without a lease gets no locks. A member also reports the problems of its node. */
+    static NodeHealth health(Coordination coordination) {
+        CoordinationStatus status = coordination.status();
+        NodeHealth node = coordination
+                .node()
+                .map(member -> NodeHealth.of(member.status()))
+                .orElse(new NodeHealth("UP", Map.of()));
+        Map<String, Object> details = new LinkedHashMap<>(node.details());
+        details.put("instance", coordination.instanceName());
+        details.put("holding", status.holding());
+        details.put("waiting", status.waiting());
+        if (status.connected() || !node.status().equals("UP")) {
+            return new NodeHealth(node.status(), details);
+        }
+        details.put("reason", String.valueOf(status.problem()));
+        return new NodeHealth("DOWN", details);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = JangadaHealthAutoConfiguration.BOOT_4)
+    @Conditional(IndicatorEnabled.class)
+    static final class Boot4Health {
+        @Bean(INDICATOR)
+        @ConditionalOnMissingBean(name = INDICATOR)
+        HealthIndicator indicator(Coordination coordination) {
+            return JangadaHealthAutoConfiguration.Boot4Indicator.of(() -> health(coordination));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = JangadaHealthAutoConfiguration.BOOT_3)
+    @Conditional(IndicatorEnabled.class)
+    @ConditionalOnMissingClass(JangadaHealthAutoConfiguration.BOOT_4)
+    static final class Boot3Health {
+        @Bean(INDICATOR)
+        @ConditionalOnMissingBean(name = INDICATOR)
+        org.springframework.boot.actuate.health.HealthIndicator indicator(Coordination coordination) {
+            return JangadaHealthAutoConfiguration.Boot3Indicator.of(() -> health(coordination));
+        }
+    }
+
+    /** The endpoint of Actuator with the holders and waiters. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
+    @Endpoint(id = "claims")
+    static final class ClaimsEndpoint {
+        private final Coordination coordination;
+
+        ClaimsEndpoint(Coordination coordination) {
+            this.coordination = coordination;
+        }
+
+        @ReadOperation
+        List<ClaimInfo> claims() {
+            return coordination.claims("");
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "net.javacrumbs.shedlock.core.LockProvider")
+    static final class ForShedLock {
+        @Bean
+        @ConditionalOnMissingBean
+        LockProvider jangadaLockProvider(Coordination coordination) {
+            return new ShedLockAdapter(coordination);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = LOCK_REGISTRY)
+    @ConditionalOnMissingBean(type = LOCK_REGISTRY)
+    @Import(LockRegistryRegistrar.class)
+    static final class ForLockRegistry {}
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = LOCK_REGISTRY)
+    static final class ForLeaderEvents {
+        @Bean
+        LeaderRoles jangadaLeaderRoles(
+                Coordination coordination, CoordinationProperties properties, ApplicationEventPublisher events) {
+            return new LeaderRoles(coordination, properties.roles(), events);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.jangada.spring;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties of the coordination. The node of a member has those of {@link JangadaProperties}.
+ *
+ * @param enabled Whether to start a Coordination if jangada-coordination is on the class path.
+ * @param alone Whether this instance is its own group in memory, for development. It then ignores all addresses.
+ * @param connectTo Addresses (host:port) at which the members serve clients. Makes this instance a remote client.
+ * @param serveClients Address (host:port) at which this member accepts remote clients.
+ * @param instanceName Name of this instance in lists and logs. The default is the process id and the host name.
+ * @param timeToLive Time after which the group takes the locks of this instance if it gets no renewal.
+ * @param requestTimeout Longest wait for an answer of the group.
+ * @param roles Roles of Spring Integration for which this instance is a candidate and publishes leader events.
+ */
+@ConfigurationProperties(prefix = CoordinationProperties.PREFIX, ignoreUnknownFields = false)
+record CoordinationProperties(
+        @DefaultValue("true") boolean enabled,
+        @DefaultValue("false") boolean alone,
+        @DefaultValue List<String> connectTo,
+        @Nullable String serveClients,
+        @Nullable String instanceName,
+        @DefaultValue("10s") Duration timeToLive,
+        @DefaultValue("10s") Duration requestTimeout,
+        @DefaultValue List<String> roles,
+        @Nullable ClientTls clientTls) {
+    static final String PREFIX = "jangada-coordination";
+
+    /**
+     * The files for mutual TLS between remote clients and members.
+     *
+     * @param certificate PEM file with the certificate chain of this instance.
+     * @param key PEM file with the private key of this instance.
+     * @param authorities PEM file with the authorities that sign the certificates of the other side.
+     */
+    record ClientTls(
+            @Nullable String certificate,
+            @Nullable String key,
+            @Nullable String authorities) {}
+}

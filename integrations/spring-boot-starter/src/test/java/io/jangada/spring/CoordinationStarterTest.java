@@ -1,0 +1,270 @@
+package io.jangada.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.coordination.ClaimInfo;
+import io.jangada.coordination.Coordination;
+import io.jangada.coordination.CoordinationExtension;
+import io.jangada.ports.FreePorts;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import net.javacrumbs.shedlock.core.LockAssert;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.integration.annotation.EndpointId;
+import org.springframework.integration.annotation.Role;
+import org.springframework.integration.annotation.ServiceActivator;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.endpoint.AbstractEndpoint;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.leader.event.OnRevokedEvent;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** Starts real applications, which use the adapters through the annotations of their frameworks. */
+@Timeout(180)
+class CoordinationStarterTest {
+    @RegisterExtension
+    final CoordinationExtension group = new CoordinationExtension();
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Plain {}
+
+    static class Report {
+        private final AtomicInteger runs = new AtomicInteger();
+        private final Semaphore rounds = new Semaphore(0);
+
+        @Scheduled(fixedDelay = 20)
+        @SchedulerLock(name = "report", lockAtLeastFor = "1h")
+        public void write() {
+            LockAssert.assertLocked();
+            runs.incrementAndGet();
+        }
+
+        /** Shares the only thread of the scheduler with the job, so the two alternate. */
+        @Scheduled(fixedDelay = 20)
+        public void count() {
+            rounds.release();
+        }
+
+        public int runsAfterSomeRounds() throws InterruptedException {
+            rounds.drainPermits();
+            rounds.acquire(5);
+            return runs.get();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableScheduling
+    @EnableSchedulerLock(defaultLockAtMostFor = "2h")
+    static class WithJob {
+        @Bean
+        Report report() {
+            return new Report();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableIntegration
+    static class WithRole {
+        final BlockingQueue<AbstractLeaderEvent> events = new LinkedBlockingQueue<>();
+
+        @EventListener
+        void record(AbstractLeaderEvent event) {
+            events.add(event);
+        }
+
+        @Role("importer")
+        @EndpointId("import")
+        @ServiceActivator(inputChannel = "files", autoStartup = "false")
+        public void importFile(String name) {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithInitiator {
+        @Bean
+        LockRegistryLeaderInitiator initiator(LockRegistry<?> locks) {
+            return new LockRegistryLeaderInitiator(locks, new DefaultCandidate("id", "importer"));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithOwnBeans {
+        @Bean
+        StarterTest.Counter counter() {
+            return new StarterTest.Counter();
+        }
+
+        @Bean
+        DefaultLockRegistry ownLocks() {
+            return new DefaultLockRegistry();
+        }
+    }
+
+    private static SpringApplicationBuilder application(Class<?>... beans) {
+        return new SpringApplicationBuilder(Plain.class)
+                .sources(beans)
+                .properties(
+                        "spring.main.banner-mode=off",
+                        "jangada-coordination.time-to-live=1h",
+                        "jangada-coordination.request-timeout=1m");
+    }
+
+    private SpringApplicationBuilder inTestGroup(String name, Class<?>... beans) {
+        return application(beans)
+                .initializers((GenericApplicationContext context) ->
+                        context.registerBean(Coordination.class, () -> group.instance(name)));
+    }
+
+    private static Health health(ConfigurableApplicationContext application) {
+        return requireNonNull(application
+                .getBean("jangadaCoordinationHealthIndicator", HealthIndicator.class)
+                .health());
+    }
+
+    @Test
+    void aScheduledJobRunsOnAMemberOrOnItsRemoteClient(@TempDir Path folder) throws Exception {
+        String clients = "127.0.0.1:" + FreePorts.next();
+        try (var remote = application(WithJob.class)
+                .properties("jangada-coordination.connect-to=" + clients)
+                .run()) {
+            assertThat(health(remote).getStatus()).isEqualTo(Status.DOWN);
+            try (var member = application(WithJob.class)
+                    .properties("jangada.id=1", "jangada.members.1=127.0.0.1:0", "jangada.directory=" + folder)
+                    .properties("jangada-coordination.serve-clients=" + clients)
+                    .run()) {
+                assertThat(remote.getBean(Report.class).runsAfterSomeRounds()
+                                + member.getBean(Report.class).runsAfterSomeRounds())
+                        .isOne();
+                member.getBean(Coordination.class).lock("a").lock();
+                assertThat(health(member).getStatus()).isEqualTo(Status.UP);
+                assertThat(health(member).getDetails())
+                        .containsEntry("holding", 1L)
+                        .containsEntry("role", "LEADER");
+                MeterRegistry meters = member.getBean(MeterRegistry.class);
+                assertThat(meters.get("jangada.coordination.acquisitions")
+                                .functionCounter()
+                                .count())
+                        .isOne();
+                assertThat(meters.get("jangada.members").gauge().value()).isOne();
+                assertThat(remote.getBean(CoordinationAutoConfiguration.ClaimsEndpoint.class)
+                                .claims())
+                        .extracting(ClaimInfo::resource)
+                        .containsExactly("lock/a");
+                // Otherwise its job waits for the member during the close.
+                remote.getBean(Coordination.class).close();
+            }
+        }
+    }
+
+    @Test
+    void theLockRegistryHasTheLocksOfTheGroup() throws Exception {
+        try (var application = inTestGroup("first").run()) {
+            LockRegistry<?> locks = application.getBean(LockRegistry.class);
+            Lock other = group.instance("second").lock("a");
+            assertThat(locks.<Boolean, RuntimeException>executeLocked("a", () -> other.tryLock()))
+                    .isFalse();
+            other.lock();
+            assertThatThrownBy(() -> locks.executeLocked("a", Duration.ofMillis(20), () -> "locked"))
+                    .isInstanceOf(TimeoutException.class);
+            assertThatThrownBy(() -> locks.obtain(7)).hasMessageContaining("no String");
+        }
+    }
+
+    private static void awaitRunning(ConfigurableApplicationContext application, boolean running)
+            throws InterruptedException {
+        while (application.getBean("import", AbstractEndpoint.class).isRunning() != running) {
+            Thread.sleep(5);
+        }
+    }
+
+    @Test
+    void theEndpointsOfARoleRunOnItsLeader() throws Exception {
+        try (var first = inTestGroup("first", WithRole.class)
+                .properties("jangada-coordination.roles=importer")
+                .run()) {
+            AbstractLeaderEvent granted = first.getBean(WithRole.class).events.take();
+            assertThat(granted).isInstanceOf(OnGrantedEvent.class);
+            assertThat(granted.getContext().isLeader()).isTrue();
+            awaitRunning(first, true);
+            try (var second = inTestGroup("second", WithRole.class)
+                    .properties("jangada-coordination.roles=importer")
+                    .run()) {
+                while (second.getBean(Coordination.class)
+                                .claims("election/importer")
+                                .size()
+                        < 2) {
+                    Thread.sleep(5);
+                }
+                assertThat(second.getBean("import", AbstractEndpoint.class).isRunning())
+                        .isFalse();
+                granted.getContext().yield();
+                awaitRunning(second, true);
+                assertThat(first.getBean("import", AbstractEndpoint.class).isRunning())
+                        .isFalse();
+                assertThat(first.getBean(WithRole.class).events.take()).isInstanceOf(OnRevokedEvent.class);
+            }
+            awaitRunning(first, true);
+        }
+    }
+
+    @Test
+    void theLeaderInitiatorOfSpringIntegrationNoticesALostLock() throws Exception {
+        try (var application =
+                inTestGroup("first", WithRole.class, WithInitiator.class).run()) {
+            awaitRunning(application, true);
+            group.cutOff(application.getBean(Coordination.class));
+            awaitRunning(application, false);
+            group.reconnect(application.getBean(Coordination.class));
+            awaitRunning(application, true);
+        }
+    }
+
+    @Test
+    void missingPropertiesHaveARemedyThatWorks(@TempDir Path folder) {
+        assertThatThrownBy(() -> application().run())
+                .rootCause()
+                .hasMessageContaining("jangada-coordination.alone=true");
+        String[] node = {"jangada.id=1", "jangada.members.1=127.0.0.1:0", "jangada.directory=" + folder};
+        assertThatThrownBy(
+                        () -> application(WithOwnBeans.class).properties(node).run())
+                .rootCause()
+                .hasMessageContaining("the node of the application");
+        try (var alone = application(WithOwnBeans.class)
+                .properties(node)
+                .properties("jangada-coordination.alone=true")
+                .run()) {
+            assertThat(alone.getBean(Coordination.class).lock("a").tryLock()).isTrue();
+            assertThat(alone.getBean(LockRegistry.class)).isInstanceOf(DefaultLockRegistry.class);
+        }
+    }
+}
