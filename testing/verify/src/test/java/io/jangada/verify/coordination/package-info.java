@@ -1,0 +1,5 @@
+/** Locks in real processes. */
+@NullMarked
+package io.jangada.verify.coordination;
+
+import org.jspecify.annotations.NullMarked;
