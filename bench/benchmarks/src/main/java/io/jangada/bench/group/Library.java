@@ -55,7 +55,7 @@ public enum Library {
     }
 
     /** Returns the command that starts this class on the class path of this library. */
-    List<String> command(String mainClass, int heapMebibytes, String... javaOptions) {
+    public List<String> command(String mainClass, int heapMebibytes, String... javaOptions) {
         // The others have their own class path, because they need other versions of the same libraries.
         String classPath = this == JANGADA ? System.getProperty("java.class.path") : System.getProperty(OTHERS);
         if (classPath == null) {
