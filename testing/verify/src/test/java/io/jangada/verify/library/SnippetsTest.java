@@ -20,19 +20,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles each block of Java on the pages of the library. A block may use only the variables that it declares, and the
- * three that {@code docs/library/README.md} introduces.
+ * four that {@code docs/library/README.md} introduces.
  */
 final class SnippetsTest {
-    /** Other tests run the code of the first two pages. The third needs Spring and a class of the reader. */
-    private static final Set<String> OTHER_PAGES = Set.of("tutorial.md", "testing.md", "spring-boot.md");
+    /** Other tests run the code of the first two pages. The others need Spring and a class of the reader. */
+    private static final Set<String> OTHER_PAGES = Set.of("tutorial.md", "testing.md", "spring-boot.md", "spring.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
-    private static final Pattern MEMBERS = Pattern.compile("\\s*(?:static|private|public) ");
+    private static final Pattern MEMBERS = Pattern.compile("\\s*(?:static|private|public|class) ");
     private static final String IMPORTS = Stream.of(
                     "io.jangada",
                     "io.jangada.admin",
                     "io.jangada.api",
-                    "io.jangada.core.config",
+                    "io.jangada.coordination",
+"io.jangada.core.config",
                     "io.jangada.core.model",
                     "io.jangada.examples",
                     "io.jangada.micrometer",
@@ -48,11 +49,15 @@ final class SnippetsTest {
                     "java.nio.charset",
                     "java.nio.file",
                     "java.security",
-                    "java.time",
+                    "java.sql",
+"java.time",
                     "java.util",
                     "java.util.concurrent",
                     "java.util.concurrent.atomic",
-                    "java.util.function")
+                    "java.util.function",
+"org.junit.jupiter.api",
+"org.junit.jupiter.api.extension",
+"static org.junit.jupiter.api.Assertions")
             .map(name -> "import " + name + ".*;\n")
             .collect(Collectors.joining());
 
@@ -78,6 +83,7 @@ final class SnippetsTest {
     private static String asClass(String name, String block) {
         String members = MEMBERS.matcher(block).lookingAt() ? block : "void run() throws Exception {\n" + block + "}\n";
         return IMPORTS + "abstract class " + name + " implements StateMachine<String> {\n"
-                + "ReplicatedMap map;\nJangada<String> builder;\nRaftNode<String> node;\n" + members + "}\n";
+                + "ReplicatedMap map;\nJangada<String> builder;\nRaftNode<String> node;\n"
+ + "Coordination coordination;\n" + members + "}\n";
     }
 }
