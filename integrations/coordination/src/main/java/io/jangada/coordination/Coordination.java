@@ -195,7 +195,7 @@ public final class Coordination implements AutoCloseable {
         elections.forEach(Election::stop);
         long deadlineNanos = System.nanoTime() + instance.times.requestTimeout().toNanos();
         elections.forEach(election -> election.awaitStop(deadlineNanos - System.nanoTime()));
-        Instance.await(instance.client.leave(), Instance.LEAVE_NANOS);
+        Instance.await(instance.client.leave(), instance.times.leaveTimeout().toNanos());
         instance.client.close();
         closeParts.run();
     }

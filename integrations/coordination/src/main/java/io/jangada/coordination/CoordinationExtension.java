@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The time to live is one hour, so a slow machine or a debugger takes no lock. Thread-safe.
  */
 public final class CoordinationExtension extends ClosedAfterTest {
-    private static final ClientTimes TIMES = new ClientTimes(Duration.ofHours(1), Duration.ofMinutes(1));
+    private static final ClientTimes TIMES =
+            new ClientTimes(Duration.ofHours(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
 
     /** A link that fails while it is cut off. The end of a lease still passes, in the place of its expiry. */
     private static final class Cable implements GroupLink {

@@ -82,7 +82,9 @@ public final class Election implements AutoCloseable {
         try {
             for (Claim claim = stand(); claim != null; claim = stand()) {
                 boolean succeeded = lead(claim);
-                Instance.await(instance.client.release(claim), Instance.LEAVE_NANOS);
+                Instance.await(
+                        instance.client.release(claim),
+                        instance.times.leaveTimeout().toNanos());
                 if (!succeeded && awaitOrInterrupt(closed, PAUSE_MILLIS)) {
                     return;
                 }

@@ -33,9 +33,6 @@ final class Instance {
     /** The time to wait for an acquisition without a limit. */
     static final long UNLIMITED = Long.MAX_VALUE;
 
-    /** The longest wait for the group in a close. Without an answer, the lease ends after its time to live. */
-    static final long LEAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     final GroupClient client;
     final ClientTimes times;
 

@@ -95,7 +95,9 @@ final class FencedLockTest {
                 second.lock("free" + i).unlock();
             }
         }
-        Eventually.until(() -> second.status().waiting() == 0);
+        // The instance handles its calls in order, so it has counted all claims after this one.
+        second.counter("c").get();
+        Eventually.until(() -> second.status().waiting() == 0 && second.status().holding() == 0);
         assertThat(first.claims("")).extracting(ClaimInfo::instance).containsExactly("first");
     }
 

@@ -111,7 +111,7 @@ final class RealGroupTest {
         assertThat(next).isNotDone();
         holder.lock("a").unlock();
         assertThat(next.get()).isGreaterThan(token);
-        holder.close();
+        holder.map("m").remove("holder");
         assertThat(heard.take()).isEqualTo("holder=null");
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationExtension;
+import io.jangada.coordination.FencedLock;
 import io.jangada.ports.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ class CoordinationStarterTest {
     @Configuration(proxyBeanMethods = false)
     static class WithInitiator {
         @Bean
-        LockRegistryLeaderInitiator initiator(LockRegistry<?> locks) {
+        LockRegistryLeaderInitiator initiator(LockRegistry<FencedLock> locks) {
             return new LockRegistryLeaderInitiator(locks, new DefaultCandidate("id", "importer"));
         }
     }

@@ -8,8 +8,11 @@ import java.time.Duration;
  *
  * <p>The group ends an owner after its time to live. One step of the leader's clock can shorten that to 90 %. The
  * instance uses only 80 %, so its clock may be up to 10 % slower than that of the leader.
+ *
+ * @param leaveTimeout the longest wait for the group in a close. Without an answer, the lease ends after its time to
+ *     live
  */
-public record ClientTimes(Duration timeToLive, Duration requestTimeout) {
+public record ClientTimes(Duration timeToLive, Duration requestTimeout, Duration leaveTimeout) {
     /** The pause before a failed request is sent again. */
     static final long RETRY_NANOS = 100_000_000;
 
@@ -17,6 +20,11 @@ public record ClientTimes(Duration timeToLive, Duration requestTimeout) {
     static final int WINDOW = 256;
 
     public static final int LISTENERS = 256;
+
+    /** The last members that stop have no majority, so a close waits only briefly. */
+    public ClientTimes(Duration timeToLive, Duration requestTimeout) {
+        this(timeToLive, requestTimeout, Duration.ofSeconds(2));
+    }
 
     /** Returns the time for which the sending of a successful renewal keeps the claims valid. */
     long validNanos() {
