@@ -33,7 +33,7 @@ final class SnippetsTest {
                     "io.jangada.admin",
                     "io.jangada.api",
                     "io.jangada.coordination",
-"io.jangada.core.config",
+                    "io.jangada.core.config",
                     "io.jangada.core.model",
                     "io.jangada.examples",
                     "io.jangada.micrometer",
@@ -50,16 +50,15 @@ final class SnippetsTest {
                     "java.nio.file",
                     "java.security",
                     "java.sql",
-"java.time",
+                    "java.time",
                     "java.util",
                     "java.util.concurrent",
                     "java.util.concurrent.atomic",
                     "java.util.function",
-"org.junit.jupiter.api",
-"org.junit.jupiter.api.extension",
-"static org.junit.jupiter.api.Assertions")
+                    "org.junit.jupiter.api.extension",
+                    "static org.junit.jupiter.api.Assertions")
             .map(name -> "import " + name + ".*;\n")
-            .collect(Collectors.joining());
+            .collect(Collectors.joining("", "import org.junit.jupiter.api.Test;\n", ""));
 
     @Test
     void eachBlockCompiles(@TempDir Path folder) throws IOException {
@@ -84,6 +83,6 @@ final class SnippetsTest {
         String members = MEMBERS.matcher(block).lookingAt() ? block : "void run() throws Exception {\n" + block + "}\n";
         return IMPORTS + "abstract class " + name + " implements StateMachine<String> {\n"
                 + "ReplicatedMap map;\nJangada<String> builder;\nRaftNode<String> node;\n"
- + "Coordination coordination;\n" + members + "}\n";
+                + "Coordination coordination;\n" + members + "}\n";
     }
 }
