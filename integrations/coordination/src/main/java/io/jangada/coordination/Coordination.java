@@ -11,6 +11,7 @@ import io.jangada.coordination.client.GroupClient;
 import io.jangada.coordination.client.GroupLink;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.coordination.state.StateLimits;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class Coordination implements AutoCloseable {
             ClientLoop loop,
             @Nullable RaftNode<?> node,
             Runnable closeParts) {
-        this.instance = new Instance(new GroupClient(name, times, link, loop), times);
+        this.instance = new Instance(new GroupClient(name, times, link, loop, new SecureRandom()::nextLong), times);
         this.name = name;
         this.node = node;
         this.closeParts = closeParts;

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +28,16 @@ public final class GroupClient {
     private final Set<MapWatch> watches = new HashSet<>();
     private volatile boolean closed;
 
-    /** @param loop runs one task at a time, and tasks without a delay in the order of the calls */
-    public GroupClient(String instance, ClientTimes times, GroupLink link, SessionClock loop) {
+    /**
+     * @param loop runs one task at a time, and tasks without a delay in the order of the calls
+     * @param ownerIds returns numbers that no other instance gets
+     */
+    public GroupClient(String instance, ClientTimes times, GroupLink link, SessionClock loop, LongSupplier ownerIds) {
         this.times = times;
         this.loop = loop;
         this.calls = new GroupCalls(link, loop, times);
         this.claims = new ClaimKeeper(calls, loop, this::gone);
-        this.leases = new LeaseKeeper(instance, times, calls, loop, claims);
+        this.leases = new LeaseKeeper(instance, times, calls, loop, ownerIds, claims);
         loop.after(0, leases::open);
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ final class LeaseKeeper {
     private final ClientTimes times;
     private final GroupCalls calls;
     private final SessionClock loop;
+    private final LongSupplier ownerIds;
     private final Listener listener;
     private volatile @Nullable OwnerLease current;
     private volatile String problem = "The group has not answered yet";
@@ -36,7 +38,14 @@ final class LeaseKeeper {
     private long nextWarningNanos;
     private boolean closed;
 
-    LeaseKeeper(String instance, ClientTimes times, GroupCalls calls, SessionClock loop, Listener listener) {
+    LeaseKeeper(
+            String instance,
+            ClientTimes times,
+            GroupCalls calls,
+            SessionClock loop,
+            LongSupplier ownerIds,
+            Listener listener) {
+        this.ownerIds = ownerIds;
         this.instance = instance;
         this.times = times;
         this.calls = calls;
@@ -83,7 +92,8 @@ final class LeaseKeeper {
             return;
         }
         long sentNanos = loop.nanoTime();
-        calls.urgent(new GroupRequest.Open(instance, times.timeToLive().toMillis()), timeout())
+        long owner = ownerIds.getAsLong();
+        calls.urgent(new GroupRequest.Open(owner, instance, times.timeToLive().toMillis()), timeout())
                 .thenApply(GroupAnswer::accepted)
                 .whenComplete((answer, failure) -> {
                     if (closed) {
@@ -92,7 +102,7 @@ final class LeaseKeeper {
                         failedToOpen(String.valueOf(GroupCalls.cause(failure).getMessage()));
                         return;
                     }
-                    OwnerLease lease = new OwnerLease(answer.number(), loop, sentNanos + times.validNanos());
+                    OwnerLease lease = new OwnerLease(owner, loop, sentNanos + times.validNanos());
                     current = lease;
                     renewLater(lease, sentNanos);
                     listener.opened(lease);

@@ -138,6 +138,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         long millis = open.timeToLiveMillis();
         if (millis < StateLimits.LEAST_TIME_TO_LIVE_MILLIS || millis > StateLimits.MOST_TIME_TO_LIVE_MILLIS) {
             return GroupAnswer.rejected("The time to live is " + millis + " ms. Use one second to one hour");
+        } else if (open.owner() == 0 || owners.containsKey(open.owner())) {
+            return GroupAnswer.rejected(
+                    "The id " + open.owner() + " is reserved or in use. Try again with another one");
         } else if (owners.size() >= StateLimits.OWNERS) {
             return GroupAnswer.rejected("The group has " + owners.size()
                     + " instances, which is the limit. Share one Coordination in each program");
@@ -145,10 +148,9 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
         if (afterRestore != null && afterRestore.totalMillis < millis) {
             afterRestore = new Countdown(millis); // The backup can be older than this time to live.
         }
-        long id = nextToken();
-        owners.put(id, new Owner(open.instance(), new Countdown(millis)));
+        owners.put(open.owner(), new Owner(open.instance(), new Countdown(millis)));
         nextStepMillis = 0;
-        return GroupAnswer.of(Status.DONE, id);
+        return GroupAnswer.of(Status.DONE);
     }
 
     private GroupAnswer renew(long id) {
@@ -248,11 +250,14 @@ public final class CoordinationState implements StateMachine<GroupAnswer> {
                 wait = Math.min(wait, life.nextStepMillis());
             }
         }
-        if (afterRestore != null && afterRestore.advance(step)) {
-            afterRestore = null;
-            claims.resume();
-        } else if (afterRestore != null) {
-            wait = Math.min(wait, afterRestore.nextStepMillis());
+        // A backup without owners has no time to live, so the wait needs that of a new owner.
+        if (afterRestore != null && !owners.isEmpty()) {
+            if (afterRestore.advance(step)) {
+                afterRestore = null;
+                claims.resume();
+            } else {
+                wait = Math.min(wait, afterRestore.nextStepMillis());
+            }
         }
         nextStepMillis = wait == Timers.NEVER ? Timers.NEVER : epochMillis + wait;
         maps.removeEnded(epochMillis);

@@ -24,11 +24,15 @@ public sealed interface GroupRequest {
         int holdMillis();
     }
 
-    /** Creates an owner. The number of the answer is its id. */
-    record Open(String instance, long timeToLiveMillis) implements GroupRequest {
+    /**
+     * Creates an owner. The instance chooses a random id, because a restore takes back each counter of the state, and
+     * the clocks of the members differ.
+     */
+    record Open(long owner, String instance, long timeToLiveMillis) implements GroupRequest {
         @Override
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(1);
+            out.writeLong(owner);
             out.writeUTF(instance);
             out.writeLong(timeToLiveMillis);
         }
@@ -213,7 +217,7 @@ public sealed interface GroupRequest {
     static GroupRequest read(DataInputStream in) throws IOException {
         int code = in.readUnsignedByte();
         return switch (code) {
-            case 1 -> new Open(WireText.readName(in), in.readLong());
+            case 1 -> new Open(in.readLong(), WireText.readName(in), in.readLong());
             case 2 -> new Renew(in.readLong());
             case 3 -> new Close(in.readLong());
             case 4 ->

@@ -54,11 +54,16 @@ final class VirtualGroup {
     final Set<Integer> isolated = new HashSet<>();
 
     double loss;
+    private long lastOwner;
     private final Map<Integer, SimDisk> disks = new HashMap<>();
     private final Map<Integer, Member> members = new TreeMap<>();
 
     VirtualGroup(long seed) {
         this.chance = new SimRandom(seed);
+    }
+
+    long nextOwner() {
+        return ++lastOwner;
     }
 
     Member member(int number) {

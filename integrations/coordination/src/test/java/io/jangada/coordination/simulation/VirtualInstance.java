@@ -48,7 +48,7 @@ final class VirtualInstance {
         GroupLink link = number <= VirtualGroup.SIZE
                 ? new MemberLink(group.start(number, process).node, times, process)
                 : new VirtualRemoteLink(group, number, process, times);
-        this.client = new GroupClient("instance " + number, times, link, process);
+        this.client = new GroupClient("instance " + number, times, link, process, group::nextOwner);
     }
 
     void work(List<Operation<GroupRequest, GroupAnswer>> history) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.Timers;
 import io.jangada.coordination.state.GroupAnswer.Status;
 import io.jangada.testkit.machine.StateMachineSimulator;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -26,7 +27,9 @@ final class CoordinationStateTest {
     }
 
     private long open() {
-        return apply(new GroupRequest.Open("instance", 1_000)).number();
+        long owner = index + 1;
+        apply(new GroupRequest.Open(owner, "instance", 1_000)).accepted();
+        return owner;
     }
 
     private byte[] snapshot() throws IOException {
@@ -35,13 +38,12 @@ final class CoordinationStateTest {
         return bytes.toByteArray();
     }
 
-    /** The time of these sessions stands still, so owners and tokens have small numbers. */
     private static byte[] randomCommand(Random random) {
         long owner = 1L + random.nextInt(12);
         String name = "n" + random.nextInt(2);
         GroupRequest command =
                 switch (random.nextInt(12)) {
-                    case 0, 1 -> new GroupRequest.Open(name, 1_000 + random.nextInt(3_000));
+                    case 0, 1 -> new GroupRequest.Open(owner, name, 1_000 + random.nextInt(3_000));
                     case 2 -> new GroupRequest.Renew(owner);
                     case 3 -> random.nextInt(4) == 0 ? new GroupRequest.Close(owner) : new GroupRequest.GetMap(name);
                     case 4 -> new GroupRequest.Release(owner, random.nextInt(4));
@@ -97,7 +99,7 @@ final class CoordinationStateTest {
                         .rows())
                 .hasSize(StateLimits.ROWS);
         IntStream.range(1, StateLimits.OWNERS).forEach(i -> open());
-        assertThat(apply(new GroupRequest.Open("instance", 1_000)).text()).contains("4096 instances");
+        assertThat(apply(new GroupRequest.Open(-1, "instance", 1_000)).text()).contains("4096 instances");
         String large = "x".repeat(StateLimits.VALUE_CHARS);
         assertThatThrownBy(() -> IntStream.range(0, 1_000)
                         .forEach(i -> apply(new GroupRequest.Put("m" + i, "k", false, null, large, owner, Timers.NEVER))
@@ -124,13 +126,30 @@ final class CoordinationStateTest {
         assertThat(apply(new GroupRequest.Renew(owner)).status()).isEqualTo(Status.DONE);
     }
 
+    @Test
+    void theWaitAfterABackupWithoutOwnersIsTheTimeToLiveOfANewOne() throws IOException {
+        index = 100;
+        state.restore(index, 1, new ByteArrayInputStream(snapshot()));
+        long now = 0;
+        for (; now < 2_000; now += 50) {
+            state.timeReached(++index, 1, now);
+        }
+        apply(new GroupRequest.Open(1, "instance", 10_000));
+        GroupRequest attempt = new GroupRequest.Acquire(1, 1, "a", 1, 1, false, "t");
+        for (; apply(attempt).status() == Status.REFUSED && now < 20_000; now += 50) {
+            apply(new GroupRequest.Renew(1));
+            state.timeReached(++index, 1, now);
+        }
+        assertThat(now).isBetween(12_000L, 12_200L);
+    }
+
     /** Logs and snapshots outlive releases. */
     @Test
     void theBytesOfCommandsAndSnapshotsStay() throws IOException {
         long owner = open();
         StringBuilder commands = new StringBuilder();
         for (GroupRequest command : List.of(
-                new GroupRequest.Open("i", 1_000),
+                new GroupRequest.Open(2, "i", 1_000),
                 new GroupRequest.Close(2),
                 new GroupRequest.Renew(owner),
                 new GroupRequest.Acquire(owner, 3, "r", 2, 1, true, "t"),
@@ -142,7 +161,7 @@ final class CoordinationStateTest {
             commands.append(HexFormat.of().formatHex(command.encode()));
             commands.append(HexFormat.of().formatHex(GroupAnswer.CODEC.encode(apply(command))));
         }
-        assertThat(commands.toString().hashCode()).isEqualTo(-1_426_300_406);
-        assertThat(Arrays.hashCode(snapshot())).isEqualTo(-1_145_742_757);
+        assertThat(commands.toString().hashCode()).isEqualTo(-1_124_281_464);
+        assertThat(Arrays.hashCode(snapshot())).isEqualTo(-969119145);
     }
 }
