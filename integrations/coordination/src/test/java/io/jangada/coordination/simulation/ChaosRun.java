@@ -42,6 +42,10 @@ public final class ChaosRun {
     private final VirtualGroup group;
     private final SimRandom chance;
     private final boolean restoring;
+
+    /** With short pauses, faults overlap. With long ones, the group runs well enough to expire leases in time. */
+    private final long faultPauseNanos;
+
     private final Map<Integer, VirtualInstance> instances = new TreeMap<>();
     private byte @Nullable [] backup;
     private long nextClockStep;
@@ -50,6 +54,7 @@ public final class ChaosRun {
         this.group = new VirtualGroup(seed);
         this.chance = group.chance;
         this.restoring = seed % 3 == 0;
+        this.faultPauseNanos = (seed % 2 == 0 ? 1_500 : 4_000) * MILLI;
     }
 
     /** Returns the violations of a seed. Tests of planted bugs call this in another class loader. */
@@ -93,19 +98,30 @@ public final class ChaosRun {
         instance.stopping = group.time.now() >= CHAOS;
     }
 
+    private int victim() {
+        double choice = chance.unit();
+        if (choice < 0.2) {
+            return group.leader().map(leader -> leader.number).orElse(1);
+        }
+        return choice < 0.6 ? ledger.latestLeader : 1 + chance.below(INSTANCES);
+    }
+
     private void fault() {
         if (group.time.now() >= CHAOS) {
             return;
         }
-        group.time.after(chance.exponential(1_500 * MILLI), this::fault);
-        int number = chance.chance(0.2)
-                ? group.leader().map(leader -> leader.number).orElse(1)
-                : 1 + chance.below(INSTANCES);
+        group.time.after(chance.exponential(faultPauseNanos), this::fault);
+        int number = victim();
         VirtualProcess process = instance(number).process;
         long duration = chance.between(100, 5_000) * MILLI;
         int kind = chance.below(6);
-        if (kind <= 1 && group.isolated.add(number)) {
+        if (kind == 0 && group.isolated.add(number)) {
             group.time.after(duration, () -> heal(number));
+        } else if (kind == 1) {
+            // The last renewals succeed, but their answers are late.
+            group.delays.put(number, chance.between(100, 1_500) * MILLI);
+            group.time.after(1_000 * MILLI, () -> group.mute.add(number));
+            group.time.after(1_000 * MILLI + duration, () -> heal(number));
         } else if (kind == 2) {
             process.pause(duration);
         } else if (kind == 3 && process.alive) {
@@ -123,6 +139,8 @@ public final class ChaosRun {
 
     private void heal(int number) {
         group.isolated.remove(number);
+        group.mute.remove(number);
+        group.delays.remove(number);
         if (number <= VirtualGroup.SIZE) {
             group.connect(number);
         }

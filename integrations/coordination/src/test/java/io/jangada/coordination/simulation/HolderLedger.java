@@ -16,8 +16,12 @@ final class HolderLedger {
     int grants;
     int losses;
 
+    /** The instance that has won the election last. */
+    int latestLeader = 1;
+
     void granted(Holder holder, int capacity) {
         grants++;
+        latestLeader = holder.resource.equals("election") ? holder.instance : latestLeader;
         holder.claim.lost().thenRun(() -> losses++);
         holders.removeIf(other -> !other.process.alive || other.claim.lost().isDone());
         int valid = holder.permits;

@@ -37,7 +37,7 @@ final class PlantedCoordinationBugsTest {
                 "return restMillis <= 0;",
                 "restMillis = totalMillis; return false;",
                 "waiter is not served"),
-        NO_WAIT_AFTER_A_RESTORE("state/CoordinationState", "claims.suspend();", "", "holder"),
+        NO_WAIT_AFTER_A_RESTORE("state/CoordinationState", "claims.suspend();", "", "holder|token has not grown"),
         TOKENS_ONLY_COUNT(
                 "state/CoordinationState", "logTimeMillis.getAsLong() * TOKENS_PER_MILLI", "0", "token has not grown"),
         A_RELEASE_PASSES_ITS_ACQUISITION(

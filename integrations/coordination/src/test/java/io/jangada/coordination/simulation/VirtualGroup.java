@@ -53,6 +53,12 @@ final class VirtualGroup {
     /** The numbers of the members and clients that reach no other. */
     final Set<Integer> isolated = new HashSet<>();
 
+    /** The numbers of those whose messages are lost, while they still receive some. */
+    final Set<Integer> mute = new HashSet<>();
+
+    /** The delay of all messages to a member or client. */
+    final Map<Integer, Long> delays = new HashMap<>();
+
     double loss;
     private long lastOwner;
     private final Map<Integer, SimDisk> disks = new HashMap<>();
@@ -100,9 +106,9 @@ final class VirtualGroup {
 
     /** Runs a task in another process after the delay of a message, unless the message is lost. */
     void send(int from, int to, VirtualProcess receiver, Runnable task) {
-        if (!isolated.contains(from) && !isolated.contains(to) && !chance.chance(loss)) {
+        if (!isolated.contains(from) && !isolated.contains(to) && !mute.contains(from) && !chance.chance(loss)) {
             long mean = loss > 0 && chance.chance(0.02) ? 300 * MILLI : MILLI;
-            time.after(1 + chance.exponential(mean), () -> receiver.run(task));
+            time.after(delays.getOrDefault(to, 1L) + chance.exponential(mean), () -> receiver.run(task));
         }
     }
 

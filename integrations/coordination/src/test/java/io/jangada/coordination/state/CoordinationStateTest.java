@@ -118,6 +118,12 @@ final class CoordinationStateTest {
     }
 
     @Test
+    void twoInstancesNeverShareAnOwner() {
+        assertThat(apply(new GroupRequest.Open(open(), "other", 1_000)).status())
+                .isEqualTo(Status.REJECTED);
+    }
+
+    @Test
     void theClockOfANewLeaderTakesNoTime() {
         long owner = open();
         for (int term = 1; term <= 100; term++) {
