@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><strong>Lease</strong>: an instance has one lease, which it renews in the background. If the lease ends, the
  *       instance loses all locks, leaderships, permits and owned entries, and opens a new lease.
- *   <li><strong>Names</strong> have 1 to 200 characters. Each kind of object has its own names. The methods that return
- *       an object send no request.
+ *   <li><strong>Names</strong> have 1 to 200 characters. Each kind of object has its own names, except that jobs are
+ *       elections. An instance joins an election only once. The methods that return an object send no request.
  *   <li><strong>Errors</strong>: a method of a counter or a map waits for the group at most for the request timeout,
  *       also if its thread is interrupted. It then throws a {@link RaftException}, whose {@code safeToRetry} is false
  *       if the operation can still take effect. It throws an {@link IllegalStateException} at a limit of the group, and
@@ -170,8 +170,13 @@ public final class Coordination implements AutoCloseable {
     /** Returns the condition of this instance. Sends no request. */
     public CoordinationStatus status() {
         GroupClient.Figures now = instance.client.figures();
+        String problem = now.problem();
+        if (problem != null && node != null && !node.status().rejectedBy().isNone()) {
+            problem = "The data folder of this member is empty, but the group exists without it."
+                    + " Replace the member by one with a new id";
+        }
         return new CoordinationStatus(
-                now.problem(), now.holding(), now.waiting(), now.acquisitions(), now.losses(), now.renewals());
+                problem, now.holding(), now.waiting(), now.acquisitions(), now.losses(), now.renewals());
     }
 
     /**
@@ -191,7 +196,9 @@ public final class Coordination implements AutoCloseable {
         if (closed.getAndSet(true)) {
             return;
         }
-        instance.closing = true;
+        synchronized (instance.elections) {
+            instance.closing = true;
+        }
         List<Election> elections = List.copyOf(instance.elections);
         elections.forEach(Election::stop);
         long deadlineNanos = System.nanoTime() + instance.times.requestTimeout().toNanos();

@@ -113,7 +113,7 @@ public final class CoordinationBuilder {
 
     /** Sets the name of this instance in lists and logs. The default is the process id and the host name. */
     public CoordinationBuilder instanceName(String name) {
-        instanceName = Instance.name("name", name);
+        instanceName = Instance.name("instanceName", name);
         return this;
     }
 

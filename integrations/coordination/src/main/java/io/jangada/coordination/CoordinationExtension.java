@@ -97,6 +97,7 @@ public final class CoordinationExtension extends ClosedAfterTest {
             loop.close();
         });
         instances.put(instance, cable);
+        Instance.result(instance.instance.client.awaitLease());
         return instance;
     }
 
@@ -115,13 +116,19 @@ public final class CoordinationExtension extends ClosedAfterTest {
      * Meanwhile it gets no locks, and its counters and maps throw a {@link RaftException} at once.
      */
     public void cutOff(Coordination instance) {
-        cable(instance).cut = true;
-        loseLocks(instance);
+        Cable cable = cable(instance);
+        if (!cable.cut) {
+            // Otherwise a lease that is being opened would outlast the cut.
+            Instance.result(instance.instance.client.awaitLease());
+            cable.cut = true;
+            loseLocks(instance);
+        }
     }
 
-    /** Lets an instance reach the group again. */
+    /** Lets an instance reach the group again, and waits until it has a lease. */
     public void reconnect(Coordination instance) {
         cable(instance).cut = false;
+        Instance.result(instance.instance.client.awaitLease());
     }
 
     private synchronized Cable cable(Coordination instance) {

@@ -27,6 +27,7 @@ record DueTimes(String name, SharedCounter handled, UnaryOperator<Instant> next,
             long previous = handled.get();
             Instant due = next.apply(Instant.ofEpochMilli(previous));
             if (due == null) {
+                LOG.info("The job {} has no further due time", name);
                 return;
             } else if (due.toEpochMilli() <= previous) {
                 throw new IllegalStateException("The schedule " + name + " returns " + due + " as the next time after "

@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,10 +69,16 @@ public final class Election implements AutoCloseable {
     }
 
     Election start() {
-        instance.elections.add(this);
-        if (instance.closing) {
-            instance.elections.remove(this);
-            throw new IllegalStateException("Cannot join " + resource + ": the Coordination is closed");
+        synchronized (instance.elections) {
+            if (instance.closing) {
+                throw new IllegalStateException("Cannot join " + resource + ": the Coordination is closed");
+            } else if (instance.elections.stream()
+                    .anyMatch(other -> other.resource.equals(resource) && other.closed.getCount() > 0)) {
+                throw new IllegalStateException(
+                        "Cannot join " + resource + ": this instance is already a candidate. Jobs, schedules,"
+                                + " elections and roles share their names, so choose another one");
+            }
+            instance.elections.add(this);
         }
         thread.setDaemon(false);
         thread.start();
@@ -113,7 +120,10 @@ public final class Election implements AutoCloseable {
             return false;
         }
         claim.lost().thenRun(() -> end(current));
+        Thread guard = new Thread(() -> guard(current), thread.getName() + "-guard");
         try {
+            guard.setDaemon(true);
+            guard.start();
             work.run(current);
             while (!current.isOver()) {
                 awaitOrInterrupt(current.over, Long.MAX_VALUE);
@@ -122,16 +132,25 @@ public final class Election implements AutoCloseable {
         } catch (Exception | Error e) {
             boolean stopping = current.isOver();
             if (!stopping) {
-                LOG.error("The leader of {} has failed, and resigns", resource, e);
+                LOG.error("The job or listener of {} has failed, so this instance resigns", resource, e);
             } else if (!(e instanceof InterruptedException)) {
-                LOG.warn("The leader of {} has failed after the end of its leadership", resource, e);
+                LOG.warn("The job or listener of {} has failed while it was stopped", resource, e);
             }
             return stopping;
         } finally {
             end(current);
+            LockSupport.unpark(guard);
             Thread.interrupted();
             Instance.logFailure("The listener of " + resource, revoked);
         }
+    }
+
+    /** Interrupts the work in time even if the thread of the instance fails. Allocates nothing, for a full heap. */
+    private void guard(Tenure guarded) {
+        while (!guarded.isOver()) {
+            LockSupport.parkNanos(guarded.claim.restNanos());
+        }
+        end(guarded);
     }
 
     /** Returns whether the latch has opened. */

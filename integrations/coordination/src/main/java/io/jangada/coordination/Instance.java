@@ -11,6 +11,7 @@ import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.coordination.state.StateLimits;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -48,7 +49,8 @@ final class Instance {
                 return thread;
             });
 
-    volatile boolean closing;
+    /** Guarded by the lock of {@link #elections}. */
+    boolean closing;
 
     Instance(GroupClient client, ClientTimes times) {
         this.client = client;
@@ -58,7 +60,7 @@ final class Instance {
     static String name(String argument, String value) {
         if (requireNonNull(value, argument).isEmpty() || value.length() > StateLimits.NAME_CHARS) {
             throw new IllegalArgumentException(argument + " has " + value.length() + " characters; it must have 1 to "
-                    + StateLimits.NAME_CHARS + ". For a long text, use its hash");
+                    + StateLimits.NAME_CHARS + (value.isEmpty() ? "" : ". For a long text, use its hash"));
         }
         return value;
     }
@@ -140,8 +142,9 @@ final class Instance {
         CompletableFuture<GroupAnswer> answer = client.query(query);
         if (!await(answer, times.requestTimeout().toNanos())) {
             throw new ReadTimeoutException(
-                    "The read has no result after " + times.requestTimeout().toMillis()
-                            + " ms. Check that a majority of the members runs and can be reached");
+                    "The read has no result after " + times.requestTimeout().toMillis() + " ms. "
+                            + Objects.requireNonNullElse(
+                                    client.figures().problem(), "Check that a majority of the members runs"));
         }
         return result(answer).accepted();
     }

@@ -1,6 +1,7 @@
 package io.jangada.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -82,6 +84,37 @@ final class ElectionAndJobsTest {
         group.reconnect(first);
         second.close();
         assertThat(List.of(events.take(), events.take())).containsExactly("second stops", "first runs");
+    }
+
+    @Test
+    void anInstanceJoinsAnElectionOnlyOnceAtATime() {
+        Election job = first.runOnOne("role", token -> {});
+        assertThatThrownBy(() -> elect(first)).hasMessageContaining("already a candidate");
+        job.close();
+        elect(first);
+    }
+
+    @Test
+    void aJobIsInterruptedEvenIfTheThreadOfItsInstanceHangs() throws Exception {
+        CompletableFuture<Void> proceed = new CompletableFuture<>();
+        try (Coordination stuck =
+                Coordination.builder().alone().timeToLive(Duration.ofSeconds(2)).start()) {
+            stuck.runOnOne("job", token -> {
+                events.add("runs");
+                try {
+                    new CountDownLatch(1).await();
+                } finally {
+                    events.add("stops");
+                }
+            });
+            assertThat(events.take()).isEqualTo("runs");
+            stuck.instance.client.listen("map", (key, value) -> {}, callback -> proceed.join());
+            try {
+                assertThat(events.take()).isEqualTo("stops");
+            } finally {
+                proceed.complete(null);
+            }
+        }
     }
 
     @Test

@@ -139,9 +139,12 @@ final class FencedLockTest {
         group.cutOff(second);
         assertThat(second.status().connected()).isFalse();
         assertThatThrownBy(second.counter("a")::get).isInstanceOf(RaftException.class);
+        assertThat(second.lock("free").tryLock()).isFalse();
+        assertThatThrownBy(() -> second.map("a").owned().put("k", "v")).hasMessageContaining("cut off");
         first.lock("a").unlock();
         assertThat(first.claims("")).isEmpty();
         group.reconnect(second);
+        assertThat(second.lock("free").tryLock()).isTrue();
         assertThat(waiter.get()).isTrue();
     }
 

@@ -47,6 +47,12 @@ public final class Claim {
         return token.isDone() && !token.isCompletedExceptionally() && token.join() != 0;
     }
 
+    /** Returns the time until the claim is lost without a renewal; 0 if it does not hold. Allocates no memory. */
+    public long restNanos() {
+        OwnerLease held = lease;
+        return isValid() && held != null ? held.restNanos() : 0;
+    }
+
     /** Returns whether the claim holds its permits at this moment. */
     public boolean isValid() {
         // A granted claim never gets another lease, so the grant is read first.

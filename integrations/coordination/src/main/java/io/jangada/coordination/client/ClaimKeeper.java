@@ -35,6 +35,9 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
 
     private boolean asksForGrants;
 
+    /** True from a failed attempt to open a lease until the next lease. */
+    private boolean unreachable;
+
     ClaimKeeper(GroupCalls calls, SessionClock loop, Consumer<OwnerLease> onGone) {
         this.calls = calls;
         this.loop = loop;
@@ -47,12 +50,27 @@ final class ClaimKeeper implements LeaseKeeper.Listener {
         waiting.incrementAndGet();
         if (lease != null) {
             sendAcquire(claim, lease);
+        } else if (unreachable && !claim.waits) {
+            remove(claim, null);
         }
+    }
+
+    @Override
+    public void unreachable() {
+        if (!unreachable) {
+            unreachable = true;
+            claims.values().stream().filter(claim -> !claim.waits).toList().forEach(claim -> remove(claim, null));
+        }
+    }
+
+    boolean isUnreachable() {
+        return unreachable;
     }
 
     @Override
     public void opened(OwnerLease next) {
         lease = next;
+        unreachable = false;
         seenToken = 0;
         asksForGrants = false;
         List.copyOf(claims.values()).forEach(claim -> sendAcquire(claim, next));

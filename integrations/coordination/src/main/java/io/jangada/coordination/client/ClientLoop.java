@@ -46,8 +46,8 @@ public final class ClientLoop implements SessionClock, AutoCloseable {
     private synchronized void run(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException e) {
-            LOG.error("A task of the coordination has failed. Report this as a bug", e);
+        } catch (RuntimeException | Error e) {
+            LOG.error("A task of the coordination has failed, so this instance may keep or miss locks. Restart it", e);
         }
     }
 

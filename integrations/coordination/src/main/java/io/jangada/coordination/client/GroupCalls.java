@@ -9,13 +9,11 @@ import io.jangada.session.SessionClock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The requests of an instance. Limits those in progress, and completes their futures on the loop. */
 final class GroupCalls {
@@ -84,9 +82,8 @@ final class GroupCalls {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    static RaftException notSent(@Nullable String reason) {
-        return new NotLeaderException("The request had no effect, because this instance cannot reach its group."
-                + " Check that a majority of the members runs. " + Objects.requireNonNullElse(reason, ""));
+    static RaftException notSent(String reason) {
+        return new NotLeaderException("The request had no effect, because the group has not accepted it. " + reason);
     }
 
     static IllegalStateException closedException() {
@@ -136,7 +133,8 @@ final class GroupCalls {
     /** Fails a request, unless it has been sent. */
     void withdraw(Pending call) {
         if (requests.queued.remove(call)) {
-            call.answer.completeExceptionally(notSent(ClientTimes.WINDOW + " earlier requests have no answer"));
+            call.answer.completeExceptionally(notSent(ClientTimes.WINDOW
+                    + " earlier requests have no answer. Check that a majority of the members runs"));
         }
     }
 

@@ -80,7 +80,7 @@ public final class GroupClient {
     private CompletableFuture<GroupAnswer> sendOwned(LongFunction<GroupRequest> forOwner, long deadlineNanos) {
         OwnerLease lease = leases.current();
         long restNanos = deadlineNanos - loop.nanoTime();
-        if (closed || restNanos <= 0) {
+        if (closed || restNanos <= 0 || claims.isUnreachable()) {
             return CompletableFuture.failedFuture(
                     closed ? GroupCalls.closedException() : GroupCalls.notSent(leases.problem()));
         } else if (lease == null) {
@@ -133,6 +133,13 @@ public final class GroupClient {
                 claims.acquisitions.get(),
                 claims.losses.get(),
                 leases.renewals.get());
+    }
+
+    /** Returns a future that completes when the instance has a lease or is closed, or after the request timeout. */
+    public CompletableFuture<Void> awaitLease() {
+        return onLoop(() -> closed || leases.current() != null
+                ? CompletableFuture.completedFuture(null)
+                : leases.next(times.requestTimeout().toNanos()));
     }
 
     /** Ends the current lease, as if its time were over. */

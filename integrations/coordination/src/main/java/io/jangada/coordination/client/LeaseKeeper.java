@@ -1,5 +1,6 @@
 package io.jangada.coordination.client;
 
+import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.session.SessionClock;
@@ -17,12 +18,16 @@ import org.slf4j.LoggerFactory;
 /** Keeps one lease for an instance: opens it, renews it, ends it in time, and then opens the next one. */
 final class LeaseKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
+    private static final String ADVICE = "Check the addresses, the log, and that a majority of the members runs";
     private static final long WARNING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     interface Listener {
         void opened(OwnerLease lease);
 
         void ended();
+
+        /** Called when an attempt to open a lease has failed. */
+        void unreachable();
     }
 
     private final String instance;
@@ -32,7 +37,7 @@ final class LeaseKeeper {
     private final LongSupplier ownerIds;
     private final Listener listener;
     private volatile @Nullable OwnerLease current;
-    private volatile String problem = "The group has not answered yet";
+    private volatile String problem = "The group has not answered yet. " + ADVICE;
     final AtomicLong renewals = new AtomicLong();
     private final List<CompletableFuture<Void>> awaitingLease = new ArrayList<>();
     private long nextWarningNanos;
@@ -99,7 +104,7 @@ final class LeaseKeeper {
                     if (closed) {
                         return;
                     } else if (failure != null) {
-                        failedToOpen(String.valueOf(GroupCalls.cause(failure).getMessage()));
+                        failedToOpen(GroupCalls.cause(failure));
                         return;
                     }
                     OwnerLease lease = new OwnerLease(owner, loop, sentNanos + times.validNanos());
@@ -111,8 +116,12 @@ final class LeaseKeeper {
                 });
     }
 
-    private void failedToOpen(String reason) {
+    private void failedToOpen(Throwable failure) {
+        String reason = failure instanceof OutcomeUnknownException
+                ? "The group does not answer. " + ADVICE
+                : String.valueOf(failure.getMessage());
         problem = reason;
+        listener.unreachable();
         if (loop.nanoTime() - nextWarningNanos >= 0) {
             nextWarningNanos = loop.nanoTime() + WARNING_PAUSE_NANOS;
             LOG.warn("The instance {} gets no locks and keeps trying: {}", instance, reason);
@@ -126,6 +135,7 @@ final class LeaseKeeper {
 
     private void renew(OwnerLease lease) {
         if (!lease.isValid()) {
+            watch(lease); // An error, such as a full heap, may have ended the other timer.
             return;
         }
         // The group restarts the time to live at some time after the sending. The answer can be much later.

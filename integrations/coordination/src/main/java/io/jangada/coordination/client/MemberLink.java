@@ -1,6 +1,8 @@
 package io.jangada.coordination.client;
 
 import io.jangada.api.ReadLevel;
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.RaftException;
 import io.jangada.api.error.SessionExpiredException;
 import io.jangada.coordination.state.GroupAnswer;
 import io.jangada.coordination.state.GroupRequest;
@@ -41,7 +43,11 @@ public final class MemberLink implements GroupLink {
         return session()
                 .exceptionally(failure -> {
                     // Even if the outcome of opening the session is unknown, the command was not sent.
-                    throw GroupCalls.notSent(GroupCalls.cause(failure).getMessage());
+                    throw GroupCalls.cause(failure) instanceof RaftException known
+                                    && known.hadNoEffect()
+                                    && !(known instanceof NotLeaderException)
+                            ? known
+                            : GroupCalls.notSent("Check that a majority of the members runs");
                 })
                 .thenCompose(open -> open.submit(command, Duration.ofNanos(Math.max(1, restNanos(deadlineNanos)))))
                 .exceptionallyCompose(failure -> GroupCalls.cause(failure) instanceof SessionExpiredException expired
