@@ -11,6 +11,7 @@ module io.jangada.api {
     exports io.jangada.api.internal to
             io.jangada,
             io.jangada.admin,
+            io.jangada.backup,
             io.jangada.kv,
             io.jangada.node,
             io.jangada.remote,

@@ -27,6 +27,7 @@ enum HouseModule {
     EXAMPLES("io.jangada.examples"),
     TESTKIT("io.jangada.testkit"),
     KV("io.jangada.kv"),
+    BACKUP("io.jangada.backup"),
     /** Generated code. The rules check which modules use it, but not the code itself. */
     ETCD("io.jangada.etcd"),
     SERVER("io.jangada.server"),
@@ -53,6 +54,7 @@ enum HouseModule {
             case API -> EnumSet.of(CORE);
             case NODE, STORAGE, TRANSPORT, SESSION, MICROMETER -> EnumSet.of(CORE, API);
             case KV -> EnumSet.of(CORE, API, STORAGE);
+            case BACKUP -> EnumSet.of(CORE, API, STORAGE, KV);
             case BUNDLE -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION);
             case REMOTE -> EnumSet.of(CORE, API, TRANSPORT, SESSION);
             case ADMIN -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
@@ -62,10 +64,12 @@ enum HouseModule {
                 EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, REMOTE, COORDINATION);
             case EXAMPLES -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, REMOTE, ADMIN, ROCKSDB);
             case TESTKIT -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE);
-            case SERVER -> EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, ETCD);
+            case SERVER ->
+                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, MICROMETER, KV, BACKUP, ETCD);
             case EMBEDDED -> EnumSet.of(SERVER);
             case CLI ->
-                EnumSet.of(CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, ETCD, SERVER, TESTKIT, ADMIN);
+                EnumSet.of(
+                        CORE, API, NODE, STORAGE, TRANSPORT, SESSION, BUNDLE, KV, BACKUP, ETCD, SERVER, TESTKIT, ADMIN);
         };
     }
 

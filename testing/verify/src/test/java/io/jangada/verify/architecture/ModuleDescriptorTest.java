@@ -62,10 +62,16 @@ final class ModuleDescriptorTest {
                             "io.jangada.transport",
                             "io.jangada.session")),
             requires("io.jangada.kv", "api", "storage"),
+            requires("io.jangada.backup", "kv", "storage"),
             requires("io.jangada.etcd"),
             Map.entry(
                     "io.jangada.server",
-                    Set.of("io.jangada", "io.jangada.kv", "io.jangada.etcd", "io.jangada.micrometer")),
+                    Set.of(
+                            "io.jangada",
+                            "io.jangada.backup",
+                            "io.jangada.kv",
+                            "io.jangada.etcd",
+                            "io.jangada.micrometer")),
             Map.entry("io.jangada.embedded", Set.of("io.jangada.server")));
 
     /**

@@ -1,0 +1,126 @@
+package io.jangada.backup.read;
+
+import io.jangada.backup.format.ArchiveKeys;
+import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ObjectReader;
+import io.jangada.backup.format.TimelineName;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.ArchiveUrl;
+import io.jangada.backup.store.DiskRoom;
+import io.jangada.backup.store.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** An archive that is open for reading, with the timelines that it had then. */
+public final class BackupArchive implements AutoCloseable {
+    private final ArchiveUrl url;
+    private final ObjectReader reader;
+    private final List<ArchiveTimeline> timelines;
+
+    private BackupArchive(ArchiveUrl url, ObjectReader reader, List<ArchiveTimeline> timelines) {
+        this.url = url;
+        this.reader = reader;
+        this.timelines = timelines;
+    }
+
+    /** Lists the archive. Throws {@link ArchiveException} if there is none at this URL. */
+    public static BackupArchive open(ArchiveUrl url, ArchiveKeys keys) throws IOException {
+        ObjectStore objects = url.open(DiskRoom.ANY);
+        try {
+            List<ArchiveTimeline> timelines = new ArrayList<>();
+            for (TimelineName name : TimelineName.list(objects)) {
+                timelines.add(ArchiveTimeline.read(objects, name));
+            }
+            if (timelines.isEmpty()) {
+                throw new ArchiveException("there are no backups at " + url + ". Name the backup-url of the servers");
+            }
+            return new BackupArchive(url, new ObjectReader(objects, keys), timelines);
+        } catch (Throwable e) {
+            objects.close();
+            throw e;
+        }
+    }
+
+    public ArchiveUrl url() {
+        return url;
+    }
+
+    ObjectReader reader() {
+        return reader;
+    }
+
+    /** Returns all timelines, the oldest first. */
+    public List<ArchiveTimeline> timelines() {
+        return timelines;
+    }
+
+    /** Returns the only timeline whose name contains this text. */
+    public ArchiveTimeline named(String text) throws ArchiveException {
+        List<ArchiveTimeline> found = timelines.stream()
+                .filter(timeline -> timeline.name().toString().contains(text))
+                .toList();
+        if (found.size() != 1) {
+            throw ambiguous("'" + text + "' (--timeline) does not name exactly one timeline", timelines);
+        }
+        return found.get(0);
+    }
+
+    /**
+     * Returns the timeline with this moment. If one cluster has replaced another, a time belongs to the one that ran.
+     *
+     * @param cluster the id of the cluster to prefer if several timelines have the moment; 0 for none
+     * @throws ArchiveException if the choice is not clear
+     */
+    public ArchiveTimeline timelineOf(RestoreGoal goal, long cluster) throws ArchiveException {
+        List<ArchiveTimeline> usable =
+                where(timelines, timeline -> !timeline.spans().isEmpty());
+        List<ArchiveTimeline> started = where(usable, timeline -> hasStarted(timeline, goal));
+        List<ArchiveTimeline> found = goal.hasRevision()
+                ? where(started, timeline -> endOf(timeline).revision() >= goal.revision())
+                : where(started, timeline -> started.stream()
+                        .noneMatch(other ->
+                                other.name().createdMillis() > endOf(timeline).timeMillis()
+                                        && !other.equals(timeline)));
+        found = where(found, timeline -> timeline.name().cluster() == cluster);
+        if (found.size() > 1) {
+            throw ambiguous(url + " has several histories, and " + goal + " does not select one", found);
+        }
+        return found.get(0);
+    }
+
+    /** Returns the timelines that pass the test, or all if none does. */
+    private static List<ArchiveTimeline> where(List<ArchiveTimeline> all, Predicate<ArchiveTimeline> test) {
+        return all.stream().anyMatch(test) ? all.stream().filter(test).toList() : all;
+    }
+
+    private static boolean hasStarted(ArchiveTimeline timeline, RestoreGoal goal) {
+        return timeline.name().createdMillis() <= goal.timeMillis()
+                && timeline.spans().stream().anyMatch(span -> span.first().revision() <= goal.revision());
+    }
+
+    private static ArchivePoint endOf(ArchiveTimeline timeline) {
+        return Objects.requireNonNullElse(timeline.end(), new ArchivePoint(0, 0, 0, 0));
+    }
+
+    private static ArchiveException ambiguous(String problem, List<ArchiveTimeline> candidates) {
+        return new ArchiveException(problem + ". See 'jangada backup list', and use --timeline with one of: "
+                + candidates.stream().map(each -> each.name().toString()).collect(Collectors.joining(", ")));
+    }
+
+    /** Returns the highest revision that a client of any of these clusters is known to have seen. */
+    long highestRevision() {
+        return timelines.stream()
+                .mapToLong(each -> endOf(each).revision())
+                .max()
+                .orElse(0);
+    }
+
+    @Override
+    public void close() {
+        reader.store().close();
+    }
+}

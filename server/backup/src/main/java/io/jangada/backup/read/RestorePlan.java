@@ -1,0 +1,21 @@
+package io.jangada.backup.read;
+
+import io.jangada.backup.store.ArchiveException;
+
+/**
+ * The choices that all members of a restored cluster must share.
+ *
+ * @param bump the amount that raises the revision above all that clients of the archived clusters have seen
+ */
+public record RestorePlan(ArchiveTimeline timeline, RestoreGoal goal, long bump) {
+    private static final long BUMP_STEP = 1_000_000_000;
+
+    /** Returns the plan for a moment. Later changes in the archive do not move its goal. */
+    public static RestorePlan of(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal)
+            throws ArchiveException {
+        ArchiveSpan span = timeline.spanOf(goal);
+        long lost = archive.highestRevision() - span.first().revision();
+        long steps = (lost + BUMP_STEP / 2) / BUMP_STEP + 1;
+        return new RestorePlan(timeline, goal.upTo(span.last().index()), steps * BUMP_STEP);
+    }
+}

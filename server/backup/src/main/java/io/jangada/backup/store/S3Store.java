@@ -1,0 +1,255 @@
+package io.jangada.backup.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Objects in a bucket of AWS S3 or of a compatible store. The SDK finds the credentials, and repeats failed calls. */
+final class S3Store implements ObjectStore {
+    /** S3 demands 5 MiB for each part but the last. An attempt to send one must end within its time limit. */
+    static final long MIN_PART_BYTES = 8 << 20;
+
+    private static final int MAX_PARTS = 10_000;
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
+    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(15);
+    private static final Duration ATTEMPT_LIMIT = Duration.ofMinutes(2);
+    private static final int CONFLICT_ATTEMPTS = 3;
+    private static final int CONFLICT = 409;
+    private static final int PRECONDITION_FAILED = 412;
+    private static final int NOT_IMPLEMENTED = 501;
+
+    private final S3Client client;
+    private final String bucket;
+    private final String prefix;
+    private final S3Errors errors;
+
+    /** The condition of writes; null after the store has answered that it has no conditional writes. */
+    private volatile @Nullable String ifNoneMatch = "*";
+
+    private S3Store(S3Client client, String bucket, String prefix, S3Errors errors) {
+        this.client = client;
+        this.bucket = bucket;
+        this.prefix = prefix;
+        this.errors = errors;
+    }
+
+    static ObjectStore open(String bucket, String prefix) throws IOException {
+        String url = "s3://" + bucket + "/" + prefix.replaceFirst("/$", "");
+        URI endpoint;
+        try (S3Client probe = builder().build()) {
+            endpoint = probe.serviceClientConfiguration().endpointOverride().orElse(null);
+        } catch (RuntimeException e) {
+            throw S3Errors.wrongSettings(url);
+        }
+        if (endpoint != null && (endpoint.getHost() == null || endpoint.getRawUserInfo() != null)) {
+            throw S3Errors.wrongSettings(url);
+        }
+        // Few other stores have a DNS name for each bucket.
+        S3Client client = builder()
+                .forcePathStyle(endpoint != null)
+                .crossRegionAccessEnabled(endpoint == null)
+                .build();
+        return new S3Store(client, bucket, prefix, new S3Errors(url + (endpoint == null ? "" : " at " + endpoint)));
+    }
+
+    /** Many compatible stores reject the newer checksums and the chunked encoding. All of them check MD5. */
+    private static S3ClientBuilder builder() {
+        return S3Client.builder()
+                .region(region())
+                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .connectionTimeout(CONNECT_LIMIT)
+                        .socketTimeout(SILENCE_LIMIT))
+                .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_LIMIT))
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(service -> service.chunkedEncodingEnabled(false));
+    }
+
+    private static Region region() {
+        try {
+            return new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+                    .getRegion();
+        } catch (SdkClientException e) {
+            // AWS redirects to the region of the bucket, and this is the default of other stores.
+            return Region.US_EAST_1;
+        }
+    }
+
+    @Override
+    public boolean create(String name, ObjectContent content) throws IOException {
+        return create(name, content, CONFLICT_ATTEMPTS);
+    }
+
+    private boolean create(String name, ObjectContent content, int attempts) throws IOException {
+        String condition = ifNoneMatch;
+        try {
+            if (content.bytes() <= MIN_PART_BYTES) {
+                String md5 = md5(content, 0, content.bytes());
+                client.putObject(
+                        put -> put.bucket(bucket)
+                                .key(prefix + name)
+                                .contentMD5(md5)
+                                .ifNoneMatch(condition),
+                        body(content, 0, content.bytes()));
+            } else {
+                createInParts(prefix + name, content, condition);
+            }
+            return true;
+        } catch (RuntimeException e) {
+            int status = e instanceof S3Exception refused ? refused.statusCode() : 0;
+            if (status == PRECONDITION_FAILED) {
+                return false;
+            }
+            if (status == NOT_IMPLEMENTED && condition != null) {
+                // The name of a backup determines its content, so replacing one does no harm.
+                ifNoneMatch = null;
+                return create(name, content, attempts);
+            }
+            if (status == CONFLICT && attempts > 1) {
+                // Another write of this name was in progress. S3 demands a new upload of all parts.
+                return create(name, content, attempts - 1);
+            }
+            throw errors.of("write to", e);
+        }
+    }
+
+    /** Returns the size of all parts but the last. Some stores demand that they are equal. */
+    static long partBytes(long objectBytes) {
+        return Math.max(MIN_PART_BYTES, (objectBytes + MAX_PARTS - 1) / MAX_PARTS);
+    }
+
+    private void createInParts(String key, ObjectContent content, @Nullable String condition) throws IOException {
+        String upload = client.createMultipartUpload(
+                        start -> start.bucket(bucket).key(key))
+                .uploadId();
+        try {
+            List<CompletedPart> parts = new ArrayList<>();
+            long partBytes = partBytes(content.bytes());
+            for (long from = 0; from < content.bytes(); from += partBytes) {
+                int number = parts.size() + 1;
+                long length = Math.min(partBytes, content.bytes() - from);
+                String md5 = md5(content, from, length);
+                String tag = client.uploadPart(
+                                part -> part.bucket(bucket)
+                                        .key(key)
+                                        .uploadId(upload)
+                                        .partNumber(number)
+                                        .contentMD5(md5),
+                                body(content, from, length))
+                        .eTag();
+                parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+            }
+            client.completeMultipartUpload(end -> end.bucket(bucket)
+                    .key(key)
+                    .uploadId(upload)
+                    .ifNoneMatch(condition)
+                    .multipartUpload(all -> all.parts(parts)));
+        } catch (IOException | RuntimeException e) {
+            try {
+                client.abortMultipartUpload(
+                        abort -> abort.bucket(bucket).key(key).uploadId(upload));
+            } catch (RuntimeException aborting) {
+                e.addSuppressed(aborting);
+            }
+            throw e;
+        }
+    }
+
+    private static RequestBody body(ObjectContent content, long from, long length) {
+        return RequestBody.fromContentProvider(
+                () -> content.ranges().open(from, length), length, "application/octet-stream");
+    }
+
+    private static String md5(ObjectContent content, long from, long length) throws IOException {
+        try (DigestInputStream in =
+                new DigestInputStream(content.ranges().open(from, length), MessageDigest.getInstance("MD5"))) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return Base64.getEncoder().encodeToString(in.getMessageDigest().digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no MD5", e);
+        }
+    }
+
+    @Override
+    public @Nullable InputStream read(String name) throws IOException {
+        try {
+            return client.getObject(get -> get.bucket(bucket).key(prefix + name));
+        } catch (NoSuchKeyException e) {
+            return null;
+        } catch (RuntimeException e) {
+            throw errors.of("read", e);
+        }
+    }
+
+    @Override
+    public void list(String folder, String after, Visitor visitor) throws IOException {
+        String start = prefix + folder;
+        ListObjectsV2Response page = null;
+        do {
+            page = page(start, after, page == null ? null : page.nextContinuationToken());
+            SortedMap<String, Long> found = new TreeMap<>();
+            page.contents().forEach(object -> found.put(object.key(), object.size()));
+            page.commonPrefixes().forEach(subfolder -> found.put(subfolder.prefix(), 0L));
+            // Consoles create an empty object for a folder.
+            found.remove(start);
+            for (Map.Entry<String, Long> entry : found.entrySet()) {
+                if (!visitor.visit(entry.getKey().substring(start.length()), entry.getValue())) {
+                    return;
+                }
+            }
+        } while (page.nextContinuationToken() != null);
+    }
+
+    private ListObjectsV2Response page(String start, String after, @Nullable String token) throws IOException {
+        try {
+            return client.listObjectsV2(list -> list.bucket(bucket)
+                    .prefix(start)
+                    .delimiter("/")
+                    .startAfter(after.isEmpty() ? null : start + after)
+                    .continuationToken(token));
+        } catch (RuntimeException e) {
+            throw errors.of("list", e);
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        try {
+            client.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
+        } catch (RuntimeException e) {
+            throw errors.of("delete from", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,100 @@
+package io.jangada.backup.write;
+
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchivedChange;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Measures by how much the archive lags this member. One thread updates it, and any thread reads the status. */
+final class ArchiveLag {
+    private final ArchiveSettings settings;
+    private final RecordingStore source;
+    private final FullBackups fulls;
+    private final AtomicLong gaps = new AtomicLong();
+
+    private volatile @Nullable ArchiveObject head;
+
+    /** The archive has all changes up to this index, which can be after its end. */
+    private volatile long archived;
+
+    /** The revision of the store at the last update. */
+    private volatile long revision;
+
+    /** Each change that cannot be restored was applied at this time or later. */
+    private volatile long safeMillis = System.currentTimeMillis();
+
+    ArchiveLag(ArchiveSettings settings, RecordingStore source, FullBackups fulls) {
+        this.settings = settings;
+        this.source = source;
+        this.fulls = fulls;
+    }
+
+    @Nullable
+    ArchiveObject head() {
+        return head;
+    }
+
+    /** Records the newest segment. */
+    void seen(@Nullable ArchiveObject newest) {
+        ArchiveObject before = head;
+        if (!Objects.equals(before, newest)) {
+            if (before != null && newest != null && before.chain() != newest.chain()) {
+                gaps.incrementAndGet();
+            }
+            archived = newest == null ? 0 : newest.to().index();
+            head = newest;
+        }
+    }
+
+    /** Returns whether this member has changes that the archive may lack. */
+    boolean hasChanges() {
+        ArchiveObject newest = head;
+        // Changes in a snapshot from the leader show only in the revision.
+        return newest == null
+                || source.buffer.lastChange() > archived
+                || revision > newest.to().revision();
+    }
+
+    private boolean hasBase() {
+        ArchiveObject newest = head;
+        return newest != null && fulls.isBaseOf(newest);
+    }
+
+    /** Returns whether a change cannot be restored yet. */
+    boolean update() {
+        long now = System.currentTimeMillis();
+        revision = source.store.revision();
+        boolean waiting = hasChanges() || !hasBase();
+        if (!waiting) {
+            safeMillis = now;
+        }
+        return waiting;
+    }
+
+    /** Finds the oldest waiting change. The buffer must cover the end of the archive. */
+    void measure(SegmentWriter segments, long applied) throws IOException {
+        long now = System.currentTimeMillis();
+        ArchivedChange first = segments.firstChange(archived, applied);
+        if (first == null) {
+            archived = Math.max(archived, applied);
+        }
+        if (hasBase()) {
+            safeMillis = first == null ? now : first.timeMillis();
+        }
+    }
+
+    ArchiveStatus status(String problem) {
+        ArchiveObject newest = head;
+        ArchiveObject full = fulls.newest();
+        return new ArchiveStatus(
+                newest == null ? 0 : newest.to().revision(),
+                newest == null ? 0 : newest.to().timeMillis(),
+                full == null ? 0 : full.to().timeMillis(),
+                hasChanges() || !hasBase() ? Math.max(1, System.currentTimeMillis() - safeMillis) : 0,
+                settings.interval().toMillis(),
+                gaps.get(),
+                problem);
+    }
+}

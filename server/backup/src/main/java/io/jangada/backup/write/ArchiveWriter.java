@@ -1,0 +1,268 @@
+package io.jangada.backup.write;
+
+import io.jangada.api.internal.FileErrors;
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.ObjectStore;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the archive current. It runs on each member, on its own thread, and the node never waits for it.
+ *
+ * <ul>
+ *   <li>The leader writes. The others only look at the archive, and release the changes that it has.
+ *   <li>A follower writes while there is no leader, or if the archive makes no progress.
+ *   <li>No lock is needed: all members have the same changes, and each segment names the one that it continues.
+ *   <li>If no member has the next change, the leader starts a new chain with a full backup. That records the gap.
+ * </ul>
+ */
+public final class ArchiveWriter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
+    private static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long LAST_ROUND_MILLIS = 3_000;
+
+    /** Times in intervals. A round comes twice in an interval, which leaves the other half for the upload. */
+    private static final double ROUND = 0.5;
+
+    private static final double FOLLOWER_PATIENCE = 1.5;
+    private static final double LEADER_PATIENCE = 3;
+    private static final double IDLE_ROUND = 6;
+
+    private final ArchiveSettings settings;
+    private final RecordingStore source;
+    private final ArchivingMember member;
+    private final ObjectStore objects;
+    private final TimelineChoice timelines;
+    private final SegmentWriter segments;
+    private final FullBackups fulls;
+    private final ArchiveLag lag;
+    private final Thread thread = new Thread(this::run, "jangada-archive");
+    private final long startNanos = System.nanoTime();
+
+    private volatile boolean stopping;
+    private volatile String problem = "";
+    private @Nullable TimelineCursor cursor;
+
+    /** The last segment of this member. */
+    private @Nullable ArchiveObject own;
+
+    private long roundNanos;
+    private long fullsListedNanos;
+
+    /** The last time at which the archive had progress, nothing to do, or a failure that all members may have had. */
+    private long progressNanos = System.nanoTime();
+
+    private boolean led;
+
+    private ArchiveWriter(
+            ArchiveSettings settings, RecordingStore source, ArchivingMember member, ObjectStore objects) {
+        this.settings = settings;
+        this.source = source;
+        this.member = member;
+        this.objects = objects;
+        this.timelines = new TimelineChoice(objects, source, member);
+        this.segments = new SegmentWriter(settings, objects, source);
+        this.fulls = new FullBackups(settings, objects, source);
+        this.lag = new ArchiveLag(settings, source, fulls);
+        this.roundNanos = startNanos - settings.intervals(IDLE_ROUND);
+        this.fullsListedNanos = roundNanos;
+    }
+
+    /** Starts the work, after {@link FirstUse#check}. Close the writer before the node and the store. */
+    public static ArchiveWriter start(ArchiveSettings settings, RecordingStore source, ArchivingMember member)
+            throws IOException {
+        new FirstUse(settings).confirm();
+        return start(settings, source, member, settings.url().open(settings.room()));
+    }
+
+    static ArchiveWriter start(
+            ArchiveSettings settings, RecordingStore source, ArchivingMember member, ObjectStore objects) {
+        ArchiveWriter writer = new ArchiveWriter(settings, source, member, objects);
+        writer.thread.setDaemon(true);
+        writer.thread.start();
+        return writer;
+    }
+
+    /** Returns the current state without waiting. Thread-safe. */
+    public ArchiveStatus status() {
+        return lag.status(problem.isEmpty() ? fulls.problem() : problem);
+    }
+
+    private void run() {
+        try (objects) {
+            boolean last = false;
+            while (!last) {
+                last = stopping;
+                tick(last);
+                if (!stopping) {
+                    LockSupport.parkNanos(Math.min(MAX_TICK_NANOS, settings.intervals(ROUND / 10)));
+                }
+            }
+        }
+    }
+
+    private void tick(boolean last) {
+        try {
+            source.buffer.shrink();
+            ArchivingMember.Facts facts = member.facts();
+            boolean waiting = lag.update();
+            progressNanos = waiting ? progressNanos : System.nanoTime();
+            boolean urgent = last ? waiting : facts.leads() && !led;
+            boolean busy = waiting || !problem.isEmpty() || (facts.leads() && isFullDue());
+            if (isReady(facts) && (urgent || (!last && hasPassed(roundNanos, busy ? ROUND : IDLE_ROUND)))) {
+                led = facts.leads();
+                roundNanos = System.nanoTime();
+                round(facts, last);
+                if (!problem.isEmpty()) {
+                    LOG.info("the archive {} works again", settings.url());
+                    problem = "";
+                }
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            progressNanos = System.nanoTime();
+            if (problem.isEmpty()) {
+                LOG.warn("changes wait for the archive: {}", describe(e));
+            }
+            problem = describe(e);
+        }
+    }
+
+    private boolean isReady(ArchivingMember.Facts facts) {
+        return source.lastApplied() > 0
+                && (facts.identity() != 0 || (facts.incarnation() != 0 && hasPassed(startNanos, LEADER_PATIENCE)));
+    }
+
+    private boolean isFullDue() {
+        ArchiveObject head = lag.head();
+        return head == null || fulls.isDue(head);
+    }
+
+    private boolean hasPassed(long sinceNanos, double intervals) {
+        return System.nanoTime() - sinceNanos >= settings.intervals(intervals);
+    }
+
+    private void round(ArchivingMember.Facts facts, boolean last) throws IOException {
+        TimelineCursor current = look(facts);
+        ArchiveObject head = lag.head();
+        if (!facts.leads()) {
+            fulls.resign();
+        } else if (head != null
+                && !last
+                && (fulls.isBaseOf(head) || !status().problem().isEmpty())) {
+            // This comes before the writes, because a full store needs the deletion of old objects.
+            fulls.maintain(head);
+        }
+        boolean writes = facts.leads()
+                || last
+                || !facts.hasLeader()
+                || (current != null && own != null && own.equals(current.head()))
+                || hasPassed(progressNanos, FOLLOWER_PATIENCE);
+        if (current != null && current.canContinue()) {
+            long applied = source.lastApplied();
+            if (writes && lag.hasChanges()) {
+                wrote(current, () -> segments.writeUpTo(current, new ArchivePoint(applied, 0, 0, 0), false));
+            }
+            lag.measure(segments, applied);
+            if (facts.leads() && !last && isFullDue() && fulls.canBegin()) {
+                fulls.begin(current.timeline, state -> wrote(current, () -> segments.writeUpTo(current, state, true)));
+            }
+        } else if (facts.leads() && !last && (current == null || !current.isAhead())) {
+            startChain(facts, current);
+        }
+    }
+
+    /** Returns this cluster's timeline with its current end; null if there is none. */
+    private @Nullable TimelineCursor look(ArchivingMember.Facts facts) throws IOException {
+        ArchiveObject before = lag.head();
+        TimelineCursor found = cursor;
+        boolean settled = false;
+        if (found != null && found.secret == TimelineChoice.secretOf(facts)) {
+            found.refresh();
+            // Without progress, the other members may have moved to another timeline.
+            settled =
+                    found.canContinue() && (Objects.equals(found.head(), own) || !Objects.equals(found.head(), before));
+        }
+        found = settled ? found : timelines.find(facts);
+        cursor = found;
+        ArchiveObject head = found == null ? null : found.head();
+        lag.seen(head);
+        if (head != null) {
+            source.buffer.release(head.from().index());
+            if (!head.equals(before)) {
+                progressNanos = System.nanoTime();
+                fulls.checkSoon();
+            }
+            if (fulls.isDue(head) || hasPassed(fullsListedNanos, IDLE_ROUND)) {
+                fullsListedNanos = System.nanoTime();
+                fulls.refresh(head.timeline());
+            }
+        }
+        return found;
+    }
+
+    private void startChain(ArchivingMember.Facts facts, @Nullable TimelineCursor current) throws IOException {
+        ArchiveObject head = current == null ? null : current.head();
+        boolean waitsForOthers = head != null
+                && !facts.isAlone()
+                && (lag.hasChanges() ? !hasPassed(progressNanos, LEADER_PATIENCE) : !fulls.isDue(head));
+        if (waitsForOthers || !fulls.canBegin()) {
+            return;
+        }
+        // A new leader can still be applying old entries.
+        member.awaitCurrent();
+        TimelineCursor target = current == null ? timelines.create(facts) : current;
+        fulls.begin(target.timeline, state -> wrote(target, () -> segments.start(target, state)));
+        cursor = target;
+        if (head == null) {
+            LOG.info("the archive {} has the new timeline {}", settings.url(), target.timeline);
+        } else {
+            LOG.warn("the archive has a gap after {}: no member has kept the next changes", head.to());
+        }
+    }
+
+    /** Writes segments, and records their progress even if the last one fails. */
+    private ArchiveObject wrote(TimelineCursor target, Writing writing) throws IOException {
+        ArchiveObject before = target.head();
+        try {
+            return writing.run();
+        } finally {
+            if (!Objects.equals(before, target.head())) {
+                own = target.head();
+                progressNanos = System.nanoTime();
+                lag.seen(own);
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Writing {
+        ArchiveObject run() throws IOException;
+    }
+
+    static String describe(Throwable failure) {
+        return failure instanceof ArchiveException
+                ? String.valueOf(failure.getMessage())
+                : FileErrors.explained(failure.toString(), failure);
+    }
+
+    /** Writes the last changes, if the archive accepts them within a few seconds. */
+    @Override
+    public void close() {
+        stopping = true;
+        LockSupport.unpark(thread);
+        try {
+            thread.join(LAST_ROUND_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        fulls.close();
+        thread.interrupt();
+    }
+}

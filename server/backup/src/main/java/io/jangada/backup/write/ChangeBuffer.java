@@ -1,0 +1,322 @@
+package io.jangada.backup.write;
+
+import io.jangada.api.internal.FileErrors;
+import io.jangada.api.internal.PrivateFiles;
+import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ArchivedChange;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.DiskRoom;
+import io.jangada.kv.model.Bytes;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The recent changes of a member, in files of bounded total size. Each member keeps them until it sees them in the
+ * archive, so any member can continue the archive, also after its restart.
+ *
+ * <p>The files are not synced, and a failure never reaches the applying thread: the buffer then starts again at a later
+ * index. A file is named after the index before its first record. Thread-safe.
+ */
+final class ChangeBuffer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeBuffer.class);
+    private static final Pattern NAME = Pattern.compile("([0-8]\\d{18})\\.changes");
+    private static final long MAX_FILE_BYTES = 4 << 20;
+    private static final int BUFFER_BYTES = 128 << 10;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Deleting many files at once would delay commands. */
+    private static final int MAX_DELETIONS = 8;
+
+    private final Path folder;
+    private final long limitBytes;
+    private final DiskRoom room;
+
+    /** The size of each file, by its index. That of the newest file is {@link #fileBytes}. */
+    private final NavigableMap<Long, Long> files = new TreeMap<>();
+
+    /** Null after a failure. */
+    private @Nullable OutputStream out;
+
+    private long fileBytes;
+    private long last;
+    private long lastChange;
+
+    /** The changes up to this index are unusable. */
+    private long floor;
+
+    private long retryNanos = System.nanoTime();
+    private boolean closed;
+
+    /** Receives changes, and returns whether the reading continues. */
+    @FunctionalInterface
+    interface Reader {
+        boolean accept(ArchivedChange change) throws IOException;
+    }
+
+    /** Opens the buffer of a store that has applied the entries up to this index. */
+    ChangeBuffer(ArchiveSettings settings, long applied) throws IOException {
+        this.folder = PrivateFiles.createFolders(settings.folder());
+        this.limitBytes = settings.bufferBytes();
+        this.room = settings.room();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
+            for (Path file : all) {
+                Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+                if (name.matches()) {
+                    files.put(Long.parseLong(name.group(1)), Files.size(file));
+                }
+            }
+        }
+        if (files.isEmpty()) {
+            restart(applied);
+        } else {
+            continueNewestFile();
+            skipTo(applied);
+        }
+    }
+
+    private void continueNewestFile() throws IOException {
+        Path file = path(files.lastKey());
+        last = files.lastKey();
+        lastChange = files.size() > 1 ? last : 0;
+        try (InputStream in = open(file)) {
+            for (ArchivedChange change = ArchivedChange.read(in); change != null; change = ArchivedChange.read(in)) {
+                count(change);
+            }
+        } catch (IOException e) {
+            LOG.debug("the end of {} is incomplete", file, e);
+        }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(fileBytes);
+        }
+        out = new BufferedOutputStream(new FileOutputStream(file.toFile(), true), BUFFER_BYTES);
+    }
+
+    /** Adds a change, unless the node applies it again after a restart. */
+    synchronized void append(ArchivedChange change) {
+        if (change.index() > last) {
+            count(change);
+            try {
+                if (out != null) {
+                    change.writeTo(out);
+                }
+            } catch (IOException e) {
+                fail(e);
+            }
+        }
+    }
+
+    private void count(ArchivedChange change) {
+        last = change.index();
+        lastChange = change.command().isEmpty() ? lastChange : last;
+        fileBytes += change.bytes();
+    }
+
+    /** Passes all entries up to this index to the operating system, so that they outlast this process. */
+    synchronized void endBatch(long index) {
+        if (index > last) {
+            append(ArchivedChange.of(index, 0, 0, Bytes.EMPTY));
+        }
+        try {
+            if (out != null) {
+                out.flush();
+                if (fileBytes >= Math.min(MAX_FILE_BYTES, limitBytes / 4)) {
+                    out.close();
+                    files.put(files.lastKey(), fileBytes);
+                    beginFile();
+                    shrink();
+                }
+            } else if (System.nanoTime() - retryNanos >= 0) {
+                restart(last);
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    /** Continues after a state that has not come from commands. */
+    synchronized void skipTo(long index) {
+        if (index > last) {
+            restart(index);
+        }
+    }
+
+    private void restart(long index) {
+        discard();
+        last = index;
+        try {
+            if (!closed) {
+                PrivateFiles.createFolders(folder);
+                beginFile();
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void beginFile() throws IOException {
+        out = new BufferedOutputStream(PrivateFiles.replace(path(last)), BUFFER_BYTES);
+        files.put(last, 0L);
+        fileBytes = 0;
+    }
+
+    private void fail(IOException failure) {
+        LOG.warn("cannot keep changes for the archive: {}", FileErrors.explained(folder + ": " + failure, failure));
+        retryNanos = System.nanoTime() + RETRY_NANOS;
+        discard();
+    }
+
+    private void discard() {
+        closeFile();
+        while (!files.isEmpty()) {
+            deleteOldest();
+        }
+    }
+
+    /** Deletes the oldest changes if the buffer exceeds its limit, or if the disk is nearly full. */
+    synchronized void shrink() {
+        for (int i = 0; i < MAX_DELETIONS && files.size() > 2 && (bytes() > limitBytes || !room.isLeft()); i++) {
+            deleteOldest();
+        }
+    }
+
+    private long bytes() {
+        long sum = fileBytes;
+        for (long bytes : files.headMap(files.lastKey()).values()) {
+            sum += bytes;
+        }
+        return sum;
+    }
+
+    /** Deletes the files that have no change after this index. */
+    void release(long index) {
+        boolean deleted = true;
+        while (deleted) {
+            synchronized (this) {
+                deleted = files.headMap(index, true).size() > 1;
+                if (deleted) {
+                    deleteOldest();
+                }
+            }
+        }
+    }
+
+    private void deleteOldest() {
+        Path file = path(files.pollFirstEntry().getKey());
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}", file, e);
+        }
+    }
+
+    /** Returns whether the buffer has all changes after this index. */
+    synchronized boolean covers(long index) {
+        return !files.isEmpty() && index >= Math.max(floor, files.firstKey());
+    }
+
+    /** Marks the changes up to this index as unusable. */
+    synchronized void forget(long index) {
+        floor = Math.max(floor, index);
+    }
+
+    /** Returns the index of the newest change, or a later one; 0 if none is known. */
+    synchronized long lastChange() {
+        return lastChange;
+    }
+
+    /** Reads the changes after an index, up to one that the store has applied. */
+    void read(long after, long upTo, Reader reader) throws IOException {
+        long position = after;
+        while (position < upTo) {
+            long file = fileAfter(position);
+            long before = position;
+            try (InputStream in = open(path(file))) {
+                ArchivedChange change = next(in, file, upTo);
+                for (; change != null && change.index() <= upTo; change = next(in, file, upTo)) {
+                    boolean wanted =
+                            change.index() > position && !change.command().isEmpty();
+                    position = Math.max(position, change.index());
+                    if ((wanted && !reader.accept(change)) || position == upTo) {
+                        return;
+                    }
+                }
+                if (change != null) {
+                    return;
+                }
+            } catch (FileNotFoundException e) {
+                throw lost(file, position + 1, e);
+            }
+            if (position == before) {
+                throw lost(file, upTo, new EOFException("the file ends too early"));
+            }
+        }
+    }
+
+    private synchronized long fileAfter(long index) throws IOException {
+        if (!covers(index)) {
+            throw new ArchiveException("the changes after entry " + index + " have left " + folder + " before they"
+                    + " were archived. Use a faster store, or raise backup-buffer-bytes");
+        }
+        return files.floorKey(index);
+    }
+
+    private @Nullable ArchivedChange next(InputStream in, long file, long upTo) throws IOException {
+        try {
+            return ArchivedChange.read(in);
+        } catch (IOException e) {
+            throw lost(file, upTo, e);
+        }
+    }
+
+    private ArchiveException lost(long file, long upTo, IOException cause) {
+        forget(upTo);
+        return new ArchiveException("cannot read the changes in " + path(file) + ": " + cause.getMessage(), cause);
+    }
+
+    private static InputStream open(Path file) throws IOException {
+        return new BufferedInputStream(new FileInputStream(file.toFile()), BUFFER_BYTES);
+    }
+
+    private Path path(long index) {
+        return folder.resolve(ArchivePoint.namesAt(index) + ".changes");
+    }
+
+    private void closeFile() {
+        try {
+            if (out != null) {
+                out.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot close a file in {}", folder, e);
+        }
+        out = null;
+    }
+
+    /** Keeps the files for the next start. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        closeFile();
+        files.clear();
+    }
+}

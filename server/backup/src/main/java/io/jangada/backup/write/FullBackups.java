@@ -1,0 +1,244 @@
+package io.jangada.backup.write;
+
+import io.jangada.api.internal.PrivateFiles;
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ObjectWriter;
+import io.jangada.backup.format.RecordedHashes;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.ObjectContent;
+import io.jangada.backup.store.ObjectStore;
+import io.jangada.kv.BackupState;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes full backups and maintains the timeline, on a thread of its own, so that changes do not wait.
+ *
+ * <p>A backup goes to a local file first. While the store's state is held, compactions free no memory, so that time
+ * must not depend on the speed of the archive.
+ */
+final class FullBackups {
+    private static final Logger LOG = LoggerFactory.getLogger(FullBackups.class);
+
+    /** The pause after a failure, and between two checks of the timeline, in intervals. */
+    private static final int RETRY_INTERVALS = 6;
+
+    private static final int CHECK_INTERVALS = 60;
+
+    private final ArchiveSettings settings;
+    private final ObjectStore objects;
+    private final RecordingStore source;
+
+    private volatile @Nullable ArchiveObject newest;
+    private volatile @Nullable ArchiveObject unusable;
+    private final Problem writeProblem = new Problem();
+    private final Problem upkeepProblem = new Problem();
+    private volatile long retryNanos = System.nanoTime();
+    private volatile @Nullable Thread worker;
+    private long checkNanos = System.nanoTime();
+    private @Nullable ArchiveObject checked;
+    private boolean closed;
+
+    /** Writes the segments up to a state, and returns the last one. */
+    @FunctionalInterface
+    interface Border {
+        ArchiveObject write(ArchivePoint state) throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    /** The failure of the last work of one kind, or empty. */
+    private static final class Problem {
+        volatile String text = "";
+    }
+
+    FullBackups(ArchiveSettings settings, ObjectStore objects, RecordingStore source) {
+        this.settings = settings;
+        this.objects = objects;
+        this.source = source;
+    }
+
+    @Nullable
+    ArchiveObject newest() {
+        return newest;
+    }
+
+    /** Returns the failure of the last work, or empty. */
+    String problem() {
+        return writeProblem.text.isEmpty() ? upkeepProblem.text : writeProblem.text;
+    }
+
+    /** Looks for the newest full backup, which another member may have written. */
+    void refresh(String timeline) throws IOException {
+        if (!isBusy()) {
+            List<ArchiveObject> all = ArchiveObject.fullBackups(objects, timeline);
+            newest = all.isEmpty() ? null : all.get(all.size() - 1);
+        }
+    }
+
+    /** Forgets the failures, because another member does this work. */
+    void resign() {
+        writeProblem.text = "";
+        upkeepProblem.text = "";
+    }
+
+    /** Returns whether the end of this segment can be restored. */
+    boolean isBaseOf(ArchiveObject head) {
+        ArchiveObject full = newest;
+        return full != null
+                && !full.equals(unusable)
+                && full.timeline().equals(head.timeline())
+                && full.chain() == head.chain();
+    }
+
+    boolean isDue(ArchiveObject head) {
+        ArchiveObject full = newest;
+        return full == null
+                || !isBaseOf(head)
+                || full.keys() != settings.keys().tag()
+                || Math.abs(System.currentTimeMillis() - full.to().timeMillis())
+                        >= settings.fullInterval().toMillis();
+    }
+
+    boolean canBegin() {
+        return !isBusy() && System.nanoTime() - retryNanos >= 0;
+    }
+
+    private boolean isBusy() {
+        Thread thread = worker;
+        return thread != null && thread.isAlive();
+    }
+
+    /** Begins a backup of the current state. It ends at the border of a segment, which the calling thread writes. */
+    void begin(String timeline, Border border) throws IOException {
+        CompletableFuture<ArchiveObject> segment = new CompletableFuture<>();
+        try {
+            segment.complete(border.write(capture(timeline, segment)));
+        } finally {
+            segment.cancel(false);
+        }
+    }
+
+    private synchronized ArchivePoint capture(String timeline, Future<ArchiveObject> segment) throws IOException {
+        if (closed) {
+            throw new ArchiveException("the server stops");
+        }
+        // The state does not count the entries without commands at its end.
+        long applied = source.lastApplied();
+        BackupState state = source.store.backup();
+        ArchivePoint point = new ArchivePoint(
+                Math.max(applied, state.appliedIndex()), System.currentTimeMillis(), state.revision(), 0);
+        try {
+            start(writeProblem, () -> write(timeline, state, point, segment));
+        } catch (Throwable e) {
+            state.close();
+            throw e;
+        }
+        return point;
+    }
+
+    private void write(String timeline, BackupState state, ArchivePoint point, Future<ArchiveObject> segment)
+            throws IOException {
+        ArchiveObject.Kind kind = ArchiveObject.Kind.FULL;
+        FileChannel file;
+        try {
+            file = PrivateFiles.temporary(settings.folder());
+        } catch (Throwable e) {
+            state.close();
+            throw e;
+        }
+        try (file) {
+            try (state;
+                    DataOutputStream out =
+                            ObjectWriter.begin(settings.room().limit(file), settings.keys(), timeline, kind, point)) {
+                out.writeLong(RecordedHashes.ofState(state));
+                state.writeTo(out);
+            }
+            ArchiveObject border = segment.get();
+            ArchivePoint at = border.to().at(point.timeMillis());
+            ArchiveObject full = new ArchiveObject(
+                    timeline, kind, at, at, border.chain(), settings.keys().tag());
+            objects.create(full.path(), ObjectContent.of(file));
+            newest = full;
+            LOG.info("archived a full backup of revision {} with {} bytes", at.revision(), file.size());
+        } catch (InterruptedException | ExecutionException | CancellationException e) {
+            LOG.debug("the full backup is canceled", e);
+        }
+    }
+
+    /** After each full backup and from time to time, looks for missing objects, and deletes old ones. */
+    void maintain(ArchiveObject head) {
+        ArchiveObject full = newest;
+        if (full != null && !isBusy() && (System.nanoTime() - checkNanos >= 0 || !full.equals(checked))) {
+            checked = full;
+            checkNanos = System.nanoTime() + settings.intervals(CHECK_INTERVALS);
+            start(upkeepProblem, () -> {
+                if (isBaseOf(head) && full.to().index() <= head.to().index() && !leadsTo(full, head)) {
+                    LOG.warn("the archive lacks an object after {}, so it gets a new full backup", full.to());
+                    unusable = full;
+                }
+                new Retention(objects, head.timeline()).apply(settings.retention());
+            });
+        }
+    }
+
+    /** Brings the next check forward. */
+    void checkSoon() {
+        checkNanos = System.nanoTime();
+    }
+
+    private boolean leadsTo(ArchiveObject full, ArchiveObject head) throws IOException {
+        Set<ArchivePoint> reached = new HashSet<>(Set.of(full.to().link()));
+        ArchiveObject.list(objects, full.timeline(), head.kind(), full.to().index(), segment -> {
+            if (reached.contains(segment.from().link())) {
+                reached.add(segment.to().link());
+            }
+            return segment.to().index() <= head.to().index();
+        });
+        return reached.contains(head.to().link());
+    }
+
+    private void start(Problem problem, Work work) {
+        Thread thread = new Thread(() -> run(problem, work), "jangada-archive-full");
+        thread.setDaemon(true);
+        worker = thread;
+        thread.start();
+    }
+
+    private void run(Problem problem, Work work) {
+        try {
+            work.run();
+            problem.text = "";
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            retryNanos = System.nanoTime() + settings.intervals(RETRY_INTERVALS);
+            if (!Thread.currentThread().isInterrupted()) {
+                problem.text = ArchiveWriter.describe(e);
+                LOG.warn("cannot write a full backup or delete old ones: {}", problem.text);
+            }
+        }
+    }
+
+    /** Cancels the work. It releases the store's state soon, although a call of the archive can hang. */
+    synchronized void close() {
+        closed = true;
+        Thread thread = worker;
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.jangada.backup.write;
+
+import io.jangada.api.StateFile;
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import io.jangada.backup.format.ArchivedChange;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.KvCommands;
+import io.jangada.kv.model.AuthRequest;
+import io.jangada.kv.model.AuthorizedRequest;
+import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.KvRequest;
+import io.jangada.kv.model.KvResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state machine of a member with an archive: its store, whose changes it also records. It does not close the store.
+ */
+public final class RecordingStore implements StateMachine<KvResponse>, AutoCloseable {
+    final KeyValueStore store;
+    final ChangeBuffer buffer;
+
+    public RecordingStore(KeyValueStore store, ArchiveSettings settings) throws IOException {
+        this.store = store;
+        this.buffer = new ChangeBuffer(settings, store.lastApplied());
+    }
+
+    @Override
+    public KvResponse apply(long index, long term, byte[] command) {
+        KvResponse response = store.apply(index, term, command);
+        if (!(response instanceof KvResponse.Refused || response instanceof KvResponse.StateCheck)) {
+            byte[] kept = response instanceof KvResponse.AuthChange
+                    ? KvCommands.encode(withoutTokenKey(KvCommands.decode(command)))
+                    : command;
+            buffer.append(ArchivedChange.of(index, response.revision(), System.currentTimeMillis(), Bytes.wrap(kept)));
+        }
+        return response;
+    }
+
+    /** With this key, a reader of the archive could identify as any user. A restored cluster creates another one. */
+    private static KvRequest withoutTokenKey(KvRequest request) {
+        if (request instanceof AuthorizedRequest authorized) {
+            return new AuthorizedRequest(authorized.user(), authorized.since(), withoutTokenKey(authorized.request()));
+        }
+        if (request instanceof AuthRequest.Enable) {
+            return new AuthRequest.Enable(Bytes.EMPTY);
+        }
+        return request instanceof AuthRequest.SetTokenKey ? new AuthRequest.SetTokenKey(Bytes.EMPTY) : request;
+    }
+
+    /** The buffer comes first, so it has every change that readers of the store see. */
+    @Override
+    public void batchApplied(long index, long term) {
+        buffer.endBatch(index);
+        store.batchApplied(index, term);
+    }
+
+    @Override
+    public void restore(long index, long term, InputStream state) throws IOException {
+        buffer.skipTo(index);
+        store.restore(index, term, state);
+    }
+
+    @Override
+    public void restoreFiles(long index, long term, List<StateFile> files) throws IOException {
+        buffer.skipTo(index);
+        store.restoreFiles(index, term, files);
+    }
+
+    @Override
+    public long lastApplied() {
+        return store.lastApplied();
+    }
+
+    @Override
+    public long lastAppliedTerm() {
+        return store.lastAppliedTerm();
+    }
+
+    @Override
+    public boolean freesSpace(byte[] command) {
+        return store.freesSpace(command);
+    }
+
+    @Override
+    public Optional<StateSnapshot> snapshot() {
+        return store.snapshot();
+    }
+
+    @Override
+    public void close() {
+        buffer.close();
+    }
+}

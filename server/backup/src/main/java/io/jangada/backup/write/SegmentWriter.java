@@ -1,0 +1,146 @@
+package io.jangada.backup.write;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.internal.PrivateFiles;
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ArchivedChange;
+import io.jangada.backup.format.ObjectWriter;
+import io.jangada.backup.format.RecordedHashes;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.ObjectContent;
+import io.jangada.backup.store.ObjectStore;
+import io.jangada.kv.StoreHashes;
+import io.jangada.kv.model.Bytes;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the buffered changes to the archive. Not thread-safe. */
+final class SegmentWriter {
+    private static final long SEGMENT_BYTES = 16 << 20;
+
+    private final ArchiveSettings settings;
+    private final ObjectStore objects;
+    private final RecordingStore source;
+
+    /** The samples of the keys follow each other, so that a verification compares all keys in turn. */
+    private Bytes sampleKey = Bytes.EMPTY;
+
+    SegmentWriter(ArchiveSettings settings, ObjectStore objects, RecordingStore source) {
+        this.settings = settings;
+        this.objects = objects;
+        this.source = source;
+    }
+
+    /** Writes the empty segment that starts a chain at this state. */
+    ArchiveObject start(TimelineCursor cursor, ArchivePoint state) throws IOException {
+        Long id = PointIds.ofStart(cursor.secret, source.store, state.index(), state.revision());
+        ArchivePoint point = new ArchivePoint(
+                state.index(), state.timeMillis(), state.revision(), id == null ? new SecureRandom().nextLong() : id);
+        return write(cursor, point, point.index(), point, true);
+    }
+
+    /**
+     * Writes the changes up to an applied entry, and returns the last segment.
+     *
+     * @param end the index of that entry, and a time at which the store had it
+     * @param exactly whether the last segment ends at this entry even if that is not a change
+     */
+    ArchiveObject writeUpTo(TimelineCursor cursor, ArchivePoint end, boolean exactly) throws IOException {
+        ArchiveObject head = requireNonNull(cursor.head());
+        while (head.to().index() < end.index()
+                && (exactly || firstChange(head.to().index(), end.index()) != null)) {
+            head = write(cursor, head.to(), head.chain(), end, exactly);
+            source.buffer.release(head.from().index());
+        }
+        return head;
+    }
+
+    /** Returns the first change after an index and up to another one, or null. */
+    @Nullable
+    ArchivedChange firstChange(long after, long upTo) throws IOException {
+        List<ArchivedChange> first = new ArrayList<>();
+        source.buffer.read(after, upTo, change -> !first.add(change));
+        return first.isEmpty() ? null : first.get(0);
+    }
+
+    private ArchiveObject write(TimelineCursor cursor, ArchivePoint from, long chain, ArchivePoint end, boolean exactly)
+            throws IOException {
+        ArchiveObject.Kind kind = ArchiveObject.Kind.CHANGES;
+        try (FileChannel file = PrivateFiles.temporary(settings.folder())) {
+            ArchivePoint to;
+            try (DataOutputStream out =
+                    ObjectWriter.begin(settings.room().limit(file), settings.keys(), cursor.timeline, kind, from)) {
+                Copy copy = new Copy(out, from, new PointIds(cursor.secret, from.id()));
+                source.buffer.read(from.index(), end.index(), copy);
+                to = from.equals(end) ? from : copy.end(exactly && copy.bytes < SEGMENT_BYTES ? end : copy.last);
+                writeEnd(out, to);
+            }
+            ArchiveObject segment = new ArchiveObject(
+                    cursor.timeline, kind, from, to, chain, settings.keys().tag());
+            // An object with this name has the same changes.
+            objects.create(segment.path(), ObjectContent.of(file));
+            cursor.written(segment);
+            return segment;
+        }
+    }
+
+    private void writeEnd(DataOutputStream out, ArchivePoint to) throws IOException {
+        ArchivedChange.of(to.index(), to.revision(), to.timeMillis(), Bytes.EMPTY)
+                .writeTo(out);
+        StoreHashes.OfPart sample = RecordedHashes.ofSample(source.store, to.revision(), sampleKey);
+        out.writeBoolean(sample != null);
+        if (sample != null) {
+            out.writeLong(sample.hash());
+            out.writeInt(sampleKey.length());
+            out.write(sampleKey.array());
+            sampleKey = sample.next();
+        }
+    }
+
+    /** Copies changes until the segment is full. */
+    private final class Copy implements ChangeBuffer.Reader {
+        private final OutputStream out;
+        private final PointIds id;
+        private ArchivePoint last;
+        private long bytes;
+
+        Copy(OutputStream out, ArchivePoint from, PointIds id) {
+            this.out = out;
+            this.last = from;
+            this.id = id;
+        }
+
+        @Override
+        public boolean accept(ArchivedChange change) throws IOException {
+            requireRevision(change.index(), change.revision(), 1);
+            change.writeTo(out);
+            id.add(change.checksum());
+            last = new ArchivePoint(change.index(), change.timeMillis(), change.revision(), 0);
+            bytes += change.bytes();
+            return bytes < SEGMENT_BYTES;
+        }
+
+        ArchivePoint end(ArchivePoint point) throws IOException {
+            requireRevision(point.index(), point.revision(), 0);
+            id.add(point.index());
+            return new ArchivePoint(point.index(), point.timeMillis(), point.revision(), id.finish());
+        }
+
+        /** {@code jangada recover} can raise the revision without a command. */
+        private void requireRevision(long index, long revision, int maxStep) throws IOException {
+            if (revision < last.revision() || revision > last.revision() + maxStep) {
+                source.buffer.forget(index);
+                throw new ArchiveException("the revision has changed from " + last.revision() + " to " + revision
+                        + " without a command. The archive continues with a new full backup");
+            }
+        }
+    }
+}

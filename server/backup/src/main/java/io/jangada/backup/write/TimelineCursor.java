@@ -1,0 +1,127 @@
+package io.jangada.backup.write;
+
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.store.ObjectStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of a timeline, as one member has seen it. The member compares each new segment with its own changes, and
+ * continues a timeline only after a match. So a copy of a cluster never writes to the history of the original.
+ */
+final class TimelineCursor {
+    /** The relation between a timeline and the member's history, from the worst to the best. */
+    enum Match {
+        /** The histories differ. */
+        FOREIGN,
+        /** The member lacks the changes to compare. */
+        UNKNOWN,
+        /** The member has the changes after the end. */
+        PLAUSIBLE,
+        /** As {@link #PLAUSIBLE}, and the member has compared changes. */
+        PROVEN
+    }
+
+    final String timeline;
+    final long secret;
+
+    private final ObjectStore objects;
+    private final RecordingStore source;
+    private @Nullable ArchiveObject head;
+    private Match match = Match.UNKNOWN;
+    private boolean ahead;
+    private boolean headIsListed;
+
+    TimelineCursor(String timeline, long secret, ObjectStore objects, RecordingStore source) {
+        this.timeline = timeline;
+        this.secret = secret;
+        this.objects = objects;
+        this.source = source;
+    }
+
+    /** Returns the newest segment that this member has applied; null if there is none. */
+    @Nullable
+    ArchiveObject head() {
+        return head;
+    }
+
+    Match match() {
+        return match;
+    }
+
+    /** Returns whether the timeline has entries that this member has not applied. */
+    boolean isAhead() {
+        return ahead;
+    }
+
+    /** Returns whether this member can write the next segment. */
+    boolean canContinue() {
+        return head != null
+                && !ahead
+                && match.compareTo(Match.PLAUSIBLE) >= 0
+                && source.buffer.covers(head.to().index());
+    }
+
+    /** Reads the names of new segments. Notices if the newest one was deleted. */
+    void refresh() throws IOException {
+        ahead = false;
+        if (match == Match.FOREIGN) {
+            return;
+        }
+        headIsListed = false;
+        if (head != null) {
+            list(head.to().index());
+        }
+        if (!headIsListed) {
+            head = null;
+            List<ArchiveObject> fulls = ArchiveObject.fullBackups(objects, timeline);
+            list(fulls.isEmpty() ? 0 : fulls.get(fulls.size() - 1).to().index());
+        }
+    }
+
+    private void list(long index) throws IOException {
+        ArchiveObject.list(objects, timeline, ArchiveObject.Kind.CHANGES, index, segment -> {
+            ahead = segment.to().index() > source.lastApplied();
+            if (!ahead && (head == null || segment.name().compareTo(head.name()) > 0)) {
+                match = compare(segment);
+                head = segment;
+            }
+            headIsListed |= segment.equals(head);
+            return !ahead && match != Match.FOREIGN;
+        });
+    }
+
+    private Match compare(ArchiveObject segment) throws IOException {
+        ArchivePoint to = segment.to();
+        if (!source.buffer.covers(segment.from().index())) {
+            return Match.UNKNOWN;
+        }
+        if (segment.isPoint()) {
+            Long id = PointIds.ofStart(secret, source.store, to.index(), to.revision());
+            return id == null || id == to.id() ? Match.PLAUSIBLE : Match.FOREIGN;
+        }
+        PointIds id = new PointIds(secret, segment.from().id());
+        AtomicBoolean proven = new AtomicBoolean(match == Match.PROVEN);
+        source.buffer.read(segment.from().index(), to.index(), change -> {
+            id.add(change.checksum());
+            proven.set(true);
+            return true;
+        });
+        id.add(to.index());
+        return id.finish() != to.id() ? Match.FOREIGN : proven.get() ? Match.PROVEN : Match.PLAUSIBLE;
+    }
+
+    /** Records a segment of this member. */
+    void written(ArchiveObject segment) {
+        head = segment;
+        match = segment.isPoint() ? Match.PLAUSIBLE : Match.PROVEN;
+    }
+
+    /** Records that the timeline has entries which the cluster has lost, or never had. */
+    void reject() {
+        match = Match.FOREIGN;
+    }
+}

@@ -1,0 +1,111 @@
+package io.jangada.backup.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.backup.read.ArchiveTimeline;
+import io.jangada.backup.read.BackupArchive;
+import io.jangada.backup.read.RestoreGoal;
+import io.jangada.backup.write.ArchiveRig.RigMember;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Clusters with the same id under one URL. */
+final class TimelinesTest extends WithRigs {
+    @Test
+    void aClusterThatIsFoundedAgainHasItsOwnTimeline() throws IOException {
+        ArchiveRig first = rig();
+        RigMember old = first.leader();
+        first.put("key", "first");
+        old.awaitArchived();
+        old.kill();
+        ArchiveRig.awaitEndOfWriters();
+        Instant between = Instant.now();
+        ArchiveRig.await(() -> System.currentTimeMillis() > between.toEpochMilli(), () -> "the clock");
+        ArchiveRig second = rig();
+        second.identity = 2;
+        RigMember leader = second.leader();
+        second.put("key", "second");
+        leader.awaitArchived();
+
+        try (BackupArchive archive = first.open()) {
+            RestoreGoal earlier = RestoreGoal.ofTime(between);
+            assertThat(first.restore(archive.timelineOf(earlier, 0), earlier)).isEqualTo(first.currentHash());
+            assertThat(first.restore(archive.timelineOf(RestoreGoal.LATEST, 0), RestoreGoal.LATEST))
+                    .isEqualTo(second.currentHash());
+            assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.ofRevision(2), 0))
+                    .hasMessageContaining("use --timeline with one of: "
+                            + archive.timelines().get(0).name());
+        }
+    }
+
+    /** The copy has the same id, identity, indexes and revisions, and differs only in one value. */
+    @Test
+    void aCopyOfTheDataFoldersLeavesTheTimelineOfTheOriginal() throws IOException {
+        ArchiveRig original = rig();
+        ArchiveRig copy = rig();
+        RigMember copied = copy.add().start();
+        copied.objects.away = true;
+        RigMember leader = original.leader();
+        for (ArchiveRig rig : List.of(original, copy)) {
+            rig.put("key", rig.equals(copy) ? "2" : "1");
+            rig.put("other", "the same");
+        }
+        leader.awaitArchived();
+        copied.leads = true;
+        copied.objects.away = false;
+        ArchiveRig.await(() -> timelines(copy) == 2, () -> "a new timeline");
+        copied.awaitArchived();
+
+        leader.kill();
+        leader.start().leads = true;
+        for (ArchiveRig rig : List.of(original, copy)) {
+            rig.put("last", "the same");
+            rig.members.get(0).awaitArchived();
+        }
+        assertTimelines(original, copy);
+    }
+
+    @Test
+    void aClusterThatHasGoneBackInTimeStartsANewTimeline() throws IOException {
+        ArchiveRig before = rig();
+        RigMember old = before.leader();
+        before.put("key", "lost");
+        before.put("key", "lost too");
+        old.awaitArchived();
+        old.kill();
+        ArchiveRig.awaitEndOfWriters();
+
+        ArchiveRig after = rig();
+        RigMember follower = after.add().start();
+        after.leader().kill();
+        for (int i = 0; i < 3; i++) {
+            after.put("key", "new");
+        }
+        follower.awaitArchived();
+
+        assertTimelines(before, after);
+    }
+
+    private static int timelines(ArchiveRig rig) {
+        try (BackupArchive archive = rig.open()) {
+            return archive.timelines().size();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void assertTimelines(ArchiveRig... clusters) throws IOException {
+        try (BackupArchive archive = clusters[0].open()) {
+            assertThat(archive.timelines()).hasSameSizeAs(clusters);
+            for (int i = 0; i < clusters.length; i++) {
+                ArchiveTimeline timeline = archive.timelines().get(i);
+                assertThat(clusters[i].verify(timeline).problems()).isEmpty();
+                assertThat(clusters[i].restore(timeline, RestoreGoal.LATEST)).isEqualTo(clusters[i].currentHash());
+            }
+        }
+    }
+}
