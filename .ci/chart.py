@@ -311,6 +311,28 @@ def start_from_backup(kubelet, client, backup):
         until(f"{goal} pod 0 does not restore again", is_whole)
         assert "bmV3" in client.keys() and "restored revision" not in log.read_text()[known:]
 
+    # The pods are processes of this machine, so they share the folder.
+    url, key = f"file:{work}/archive", work / "age.key"
+    run("age-keygen", "-o", key)
+    for name, data in (("store-key", {"identity": key.read_text()}), ("store-archive", {"JANGADA_BACKUP_INTERVAL": "1s"})):
+        api("POST", "/api/v1/namespaces/default/secrets", {"metadata": {"name": name}, "stringData": data})
+    archive = [f"--set=archive.url={url}", "--set=archive.secretName=store-archive",
+               f"--set=archive.publicKey={run('age-keygen', '-y', key).strip()}"]
+    kubelet.crash(0, 1, 2)
+    install(3, *archive)
+    kubelet.down.clear()
+    until("three pods start with an archive", is_whole)
+    revision = client.call("kv/put", key="bGFzdA==")["header"]["revision"]
+    listing = [installation / "bin/jangada", "backup", "list", url]
+    until("the archive has the last write",
+          lambda: f" to {revision} " in subprocess.run(listing, capture_output=True, text=True).stdout)
+    erase(0, 1, 2)
+    install(3, *archive, f"--set=restore.url={url}", "--set=restore.identitySecretName=store-key")
+    kubelet.down.clear()
+    until("three pods start from the archive", is_whole)
+    assert {"bmV3", "bGFzdA=="} <= client.keys()
+    assert int(client.call("kv/put", key="bmV3")["header"]["revision"]) > 2 * 10 ** 9
+
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 run("helm", "lint", "--strict", CHART)

@@ -52,6 +52,8 @@ class Kubelet:
             for file, text in files.items():
                 (folder / volume["name"] / file).write_text(local(text) if "configMap" in volume else text)
         env = {}
+        for source in container.get("envFrom", []):
+            env.update(self.data("secrets", source["secretRef"]["name"]))
         for variable in container["env"]:
             source = variable.get("valueFrom", {})
             if "secretKeyRef" in source:

@@ -171,3 +171,29 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a certificate for {{ $labels.connections }} that expires within two weeks."
           remedy: docs/server/alerts.md#jangadacertificateexpires
+      - alert: JangadaBackupLate
+        expr: |
+          jangada_backup_lag_seconds{job=~".*jangada.*"} > 6 * jangada_backup_interval_seconds
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has changes that are not in the archive for {{ $value | humanizeDuration }}."
+          remedy: docs/server/alerts.md#jangadabackuplate
+      - alert: JangadaBackupFailing
+        expr: |
+          jangada_backup_failing{job=~".*jangada.*"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the archive."
+          remedy: docs/server/alerts.md#jangadabackupfailing
+      - alert: JangadaBackupGap
+        expr: |
+          increase(jangada_backup_gaps_total{job=~".*jangada.*"}[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has seen a gap in the archive: some past moments cannot be restored."
+          remedy: docs/server/alerts.md#jangadabackupgap

@@ -58,9 +58,25 @@ extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 
+# Continuous backups. Further settings, such as backup-retention, belong in `settings`.
+archive:
+  # s3://BUCKET/PREFIX, or file:/FOLDER in one of extraVolumeMounts that all pods share. Empty turns them off.
+  url: ""
+  # A public key of age. Empty turns encryption off.
+  publicKey: ""
+  # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
+  secretName: ""
+
+# If no pod has data, the cluster starts with the state in `file` or at `url`.
 restore:
-  # The path of a backup in one of extraVolumeMounts. If no pod has data, the cluster starts with its state.
+  # The path of a backup in one of extraVolumeMounts.
   file: ""
+  # An archive, with the moment and the timeline in it. Default: the latest ones.
+  url: ""
+  time: ""
+  timeline: ""
+  # A secret whose entry `identity` has the secret key of age. Remove it after the restore.
+  identitySecretName: ""
   # Raises the revision, so that the watches of the previous cluster end. 0 keeps the revision and the history.
   bumpRevision: 1000000000
 

@@ -16,6 +16,12 @@
   "peer-key-file" "/etc/jangada/peer-tls/tls.key"
   "peer-trusted-ca-file" "/etc/jangada/peer-tls/ca.crt") }}
 {{- end }}
+{{- with (.Values.archive).url }}
+{{- $own = set $own "backup-url" . }}
+{{- end }}
+{{- with (.Values.archive).publicKey }}
+{{- $own = set $own "backup-public-key" . }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -65,6 +65,22 @@ spec:
             - --mark-compacted
             {{- end }}
             {{- end }}
+            {{- if .url }}
+            {{- if .file }}{{ fail "restore.file and restore.url exclude each other. Set only one of them." }}{{ end }}
+            - {{ printf "--restore=%s" .url | quote }}
+            {{- with .time }}
+            - {{ printf "--time=%s" . | quote }}
+            {{- end }}
+            {{- with .timeline }}
+            - {{ printf "--timeline=%s" . | quote }}
+            {{- end }}
+            {{- if .identitySecretName }}
+            - --identity=/etc/jangada/identity/identity
+            {{- end }}
+            {{- if not (int64 .bumpRevision) }}
+            - --keep-revision
+            {{- end }}
+            {{- end }}
             {{- end }}
           env:
             - name: JANGADA_NAME
@@ -77,7 +93,11 @@ spec:
             {{- include "jangada.clientEnv" . | nindent 12 }}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
-          {{- with .Values.extraEnvFrom }}
+          {{- $envFrom := default list .Values.extraEnvFrom }}
+          {{- with (.Values.archive).secretName }}
+          {{- $envFrom = append $envFrom (dict "secretRef" (dict "name" .)) }}
+          {{- end }}
+          {{- with $envFrom }}
           envFrom: {{ toJson . }}
           {{- end }}
           ports:
@@ -111,6 +131,9 @@ spec:
             {{- if $peerSecret }}
             - {name: peer-tls, mountPath: /etc/jangada/peer-tls, readOnly: true}
             {{- end }}
+            {{- if (.Values.restore).identitySecretName }}
+            - {name: identity, mountPath: /etc/jangada/identity, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - {name: settings, configMap: {name: {{ $name }} } }
@@ -120,6 +143,9 @@ spec:
         {{- end }}
         {{- with $peerSecret }}
         - {name: peer-tls, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
+        {{- end }}
+        {{- with (.Values.restore).identitySecretName }}
+        - {name: identity, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:

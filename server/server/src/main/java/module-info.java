@@ -11,6 +11,7 @@ module io.jangada.server {
     requires io.grpc.services;
     requires io.grpc.stub;
     requires io.jangada;
+    requires io.jangada.backup;
     requires io.jangada.etcd;
     requires io.jangada.kv;
     requires io.jangada.micrometer;

@@ -1,6 +1,7 @@
 package io.jangada.cli;
 
 import com.google.protobuf.ByteString;
+import io.jangada.cli.client.OwnerProcess;
 import io.jangada.cli.client.Ownership;
 import io.jangada.cli.output.MessageJson;
 import io.jangada.cli.output.StandardOutput;

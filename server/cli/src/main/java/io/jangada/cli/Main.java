@@ -25,7 +25,7 @@ public final class Main {
 
     /** Commands with keys, values or passwords as arguments. There, {@code @home} is text and not a file name. */
     private static final Set<String> KEY_COMMANDS =
-            Set.of("put", "get", "del", "watch", "lock", "elect", "usage", "user", "role");
+            Set.of("put", "get", "del", "watch", "lock", "elect", "usage", "user", "role", "backup");
 
     private Main() {}
 
@@ -86,6 +86,7 @@ public final class Main {
         line.addSubcommand("transfer", new TransferCommand());
         line.addSubcommand("recover", new RecoverCommand());
         line.addSubcommand("snapshot", SnapshotCommand.commandLine());
+        line.addSubcommand("backup", BackupCommand.commandLine());
         line.addSubcommand("log", new LogCommand());
         line.addSubcommand("group", GroupCommand.commandLine());
         line.addSubcommand("host", HostCommand.commandLine());

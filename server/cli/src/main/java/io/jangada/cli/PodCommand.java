@@ -1,5 +1,7 @@
 package io.jangada.cli;
 
+import io.jangada.backup.store.ArchiveUrl;
+import io.jangada.cli.backup.ArchiveRestore;
 import io.jangada.cli.offline.BumpOptions;
 import io.jangada.cli.pod.FirstBackup;
 import io.jangada.cli.pod.PodFolder;
@@ -12,7 +14,6 @@ import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.Setting;
 import io.jangada.server.config.Settings;
-import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.RevisionBump;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +52,12 @@ final class PodCommand extends ClientCommand {
 
     @Option(
             names = "--restore",
-            paramLabel = "FILE",
-            description = "Backup with which pod 0 founds the cluster. It is read only if no pod has data.")
-    private @Nullable Path backup;
+            paramLabel = "FILE|URL",
+            description = "Backup or archive with which pod 0 founds the cluster. It is read only if no pod has data.")
+    private @Nullable String backup;
+
+    @Mixin
+    private ArchiveRestore archive = new ArchiveRestore();
 
     @Mixin
     private BumpOptions bumpOptions = new BumpOptions();
@@ -67,7 +71,8 @@ final class PodCommand extends ClientCommand {
         if (backup == null && !bump.isNone()) {
             throw new ConfigException("Cannot use --bump-revision without a backup. Add --restore, or remove it.");
         }
-        FirstBackup first = backup == null ? null : new FirstBackup(new BackupFile(backup), bump);
+        archive.check(backup != null && ArchiveUrl.isUrl(backup), bump);
+        FirstBackup first = backup == null ? null : new FirstBackup(backup, archive, bump);
         Settings fixed = new Settings();
         // Only PodFolder may found a cluster.
         fixed.put(Setting.INITIAL_CLUSTER_STATE, "existing", "jangada pod");

@@ -73,6 +73,7 @@ final class StatusCommand extends ClientCommand {
             StatusTable.endpoints(addresses, answers, states, problems).lines().forEach(out()::println);
             StateResponse any = states.values().stream().findFirst().orElse(StateResponse.getDefaultInstance());
             StatusTable.alarms(answers.values(), any).forEach(out()::println);
+            StatusTable.archive(states.values()).forEach(out()::println);
             states.values().stream()
                     .filter(state -> state.getLeader() == state.getHeader().getMemberId())
                     .forEach(state -> StatusTable.followers(state).forEach(out()::println));
@@ -82,8 +83,9 @@ final class StatusCommand extends ClientCommand {
                     .filter(urls -> !urls.isEmpty())
                     .ifPresent(urls -> out().println("without TLS for other machines: " + urls));
         }
-        boolean healthy =
-                problems.isEmpty() && answers.values().stream().allMatch(answer -> answer.getErrorsCount() == 0);
+        boolean healthy = problems.isEmpty()
+                && states.values().stream().noneMatch(state -> StatusTable.hasProblem(state.getArchive()))
+                && answers.values().stream().allMatch(answer -> answer.getErrorsCount() == 0);
         return healthy ? ExitCode.OK : ExitCode.FAILED;
     }
 

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
+import io.jangada.backup.write.ArchiveStatus;
+import io.jangada.backup.write.ArchiveWriter;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.server.api.call.Backend;
@@ -54,6 +56,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,6 +105,7 @@ public final class JangadaServer implements AutoCloseable {
     public static JangadaServer start(ServerConfig config, ServerEvents events) {
         config.listeners().bySetting().forEach((setting, urls) -> checkPorts(urls, setting.flag()));
         checkPorts(config.listenPeerUrls(), "--listen-peer-urls");
+        ArchiveWork.check(config);
         return new JangadaServer(config, events, new DataOnDisk(config)).start(null);
     }
 
@@ -162,6 +166,9 @@ public final class JangadaServer implements AutoCloseable {
     private NodeFactory.Started startNode() throws IOException {
         NodeFactory.Started started = requireNonNull(nodes).start(this::disowned);
         opened("store", started.store());
+        if (started.recording() != null) {
+            opened("buffer of the archive", started.recording());
+        }
         opened("node", started.node());
         return started;
     }
@@ -346,7 +353,19 @@ public final class JangadaServer implements AutoCloseable {
                 budget,
                 config.timing(),
                 data.restoredAt(),
-                config.storage().retained());
+                config.storage().retained(),
+                startArchive(started, identity));
+    }
+
+    private @Nullable Supplier<ArchiveStatus> startArchive(NodeFactory.Started started, Identity identity)
+            throws IOException {
+        if (config.archive() == null || started.recording() == null) {
+            return null;
+        }
+        ArchiveWriter writer = ArchiveWriter.start(
+                config.archive(), started.recording(), new ArchiveWork(started.node(), started.store(), identity));
+        opened("archive", writer);
+        return writer::status;
     }
 
     private Tokens tokens() {

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.backup.write.ArchiveSettings;
+import io.jangada.backup.write.RecordingStore;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.kv.KeyValueStore;
@@ -45,8 +48,8 @@ record NodeFactory(
     /** Entries that stay longer survive collections, and the heap fills with them after the log has dropped them. */
     private static final long TAIL_BYTES = 8L << 20;
 
-    /** A running node with its store. Close the node first. */
-    record Started(KeyValueStore store, RaftNode<KvResponse> node) {}
+    /** A running node with its store, and what records its changes for an archive. Close the node first. */
+    record Started(KeyValueStore store, @Nullable RecordingStore recording, RaftNode<KvResponse> node) {}
 
     /**
      * Starts the node. If the store turns out to be damaged, replaces the store and tries once more.
@@ -64,16 +67,23 @@ record NodeFactory(
 
     /** Starts the node. If that fails, closes the store. */
     private Started start(KeyValueStore store, Consumer<String> whenDisowned) throws IOException {
+        ArchiveSettings archive = config.archive();
+        RecordingStore recording = null;
         try {
-            return new Started(store, startNode(store, whenDisowned));
+            store.responses().enable();
+            recording = archive == null ? null : new RecordingStore(store, archive);
+            return new Started(store, recording, startNode(recording == null ? store : recording, whenDisowned));
         } catch (Throwable e) {
+            if (recording != null) {
+                recording.close();
+            }
             store.close();
             throw e;
         }
     }
 
-    private RaftNode<KvResponse> startNode(KeyValueStore store, Consumer<String> whenDisowned) throws IOException {
-        store.responses().enable();
+    private RaftNode<KvResponse> startNode(StateMachine<KvResponse> store, Consumer<String> whenDisowned)
+            throws IOException {
         SnapshotLimits limits = SnapshotLimits.DEFAULT;
         MovedMembers moved = new MovedMembers(config);
         Jangada<KvResponse> node = Jangada.builder(store)

@@ -11,6 +11,8 @@
   </appender>
   <logger name="io.grpc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
+  <!-- Its lines can contain credentials. S3Errors reports its failures. -->
+  <logger name="software.amazon" level="OFF"/>
   <!-- Changes of role and leader are logged by StatusLog, with the members' names. -->
   <logger name="io.jangada.node.loop.NodeLoop" level="WARN"/>
   <root level="${jangada.log.level:-ERROR}">

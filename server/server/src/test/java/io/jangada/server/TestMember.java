@@ -68,7 +68,8 @@ public final class TestMember implements AutoCloseable {
                 budget,
                 Timing.DEFAULT,
                 Instant.EPOCH,
-                2);
+                2,
+                null);
     }
 
     /** Sets the voters of the cluster; its identity is 0 if there may be older members. */

@@ -58,6 +58,9 @@ public final class DevCommand implements Callable<Integer> {
                             + " of the data folder and kept.")
     private boolean tls;
 
+    @Option(names = "--backup", description = "Back up continuously to the folder 'backup' of the data folder.")
+    private boolean backup;
+
     @Option(
             names = "--election-timeout",
             paramLabel = "MS",
@@ -81,7 +84,8 @@ public final class DevCommand implements Callable<Integer> {
                     + MIN_ELECTION_MILLIS + " to " + MAX_ELECTION_MILLIS + ".");
         }
         DevLayout timed = millis == null ? plain : plain.withElectionTimeout(millis);
-        DevLayout layout = tls ? timed.withTls() : timed;
+        DevLayout archived = backup ? timed.withArchive() : timed;
+        DevLayout layout = tls ? archived.withTls() : archived;
         TerminalScreen screen = new TerminalScreen(spec.commandLine().getOut());
         DevCluster cluster = new DevCluster(layout, screen);
         ProcessExit exit = new ProcessExit();

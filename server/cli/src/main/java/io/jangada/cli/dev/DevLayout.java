@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The names, URLs and folders of the three nodes of a local cluster.
@@ -46,7 +47,25 @@ public record DevLayout(Path folder, List<Node> nodes, boolean secure, List<Stri
 
     /** Returns the same layout for nodes with this election timeout. */
     public DevLayout withElectionTimeout(int millis) {
-        return new DevLayout(folder, nodes, secure, List.of(Setting.ELECTION_TIMEOUT.flag(), Integer.toString(millis)));
+        return with(Setting.ELECTION_TIMEOUT, Integer.toString(millis));
+    }
+
+    /** Returns the same layout for nodes with an archive in the cluster's folder. */
+    public DevLayout withArchive() {
+        return with(Setting.BACKUP_URL, archiveUrl()).with(Setting.BACKUP_INTERVAL, "2s");
+    }
+
+    String archiveUrl() {
+        return "file:" + folder.resolve("backup").toAbsolutePath().normalize();
+    }
+
+    private DevLayout with(Setting setting, String value) {
+        return new DevLayout(
+                folder,
+                nodes,
+                secure,
+                Stream.concat(options.stream(), Stream.of(setting.flag(), value))
+                        .toList());
     }
 
     /** Returns a layout in which each peer port is one above the client port. */

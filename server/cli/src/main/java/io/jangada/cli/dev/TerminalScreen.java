@@ -56,6 +56,9 @@ public final class TerminalScreen implements DevScreen {
         out.println("  ./jangada put greeting hello" + options);
         out.println("  ./jangada get greeting" + options);
         out.println("  etcdctl" + endpoints + tls + " endpoint status -w table");
+        if (layout.options().contains(layout.archiveUrl())) {
+            out.println("  ./jangada backup history " + quoted(layout.archiveUrl()) + " greeting");
+        }
         out.println();
         out.println("Console: " + layout.nodes().get(0).client() + "/console");
         out.println();

@@ -1,5 +1,7 @@
 package io.jangada.cli.offline;
 
+import io.jangada.backup.store.ArchiveUrl;
+import io.jangada.cli.backup.ArchiveRestore;
 import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.SettingFlags;
@@ -54,14 +56,18 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "A backup of Jangada or etcd, member/snap/db of a stopped etcd, or - for standard input.")
-    private Path file = Path.of("");
+            description = "A backup of Jangada or etcd, member/snap/db of a stopped etcd, - for standard input, or the"
+                    + " URL of an archive. The default moment of an archive is the latest.")
+    private String source = "";
 
     @Option(names = "--config", paramLabel = "FILE", description = "YAML file with the settings of the server.")
     private @Nullable Path configuration;
 
     @CommandLine.Mixin
     private BumpOptions bumpOptions = new BumpOptions();
+
+    @CommandLine.Mixin
+    private ArchiveRestore archive = new ArchiveRestore();
 
     @Option(
             names = "--skip-hash-check",
@@ -81,7 +87,18 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
                 ConfigReader.readForRestore(configuration, SettingFlags.of(spec.commandLine()), System.getenv());
         RevisionBump bump = bumpOptions.bump();
         ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
-        Restoration.Restored restored = Restoration.run(new BackupFile(file, progress), config, bump);
+        archive.check(ArchiveUrl.isUrl(source), bump);
+        if (ArchiveUrl.isUrl(source)) {
+            ArchiveRestore.Result result = archive.run(source, config, bump, progress);
+            print(result.restored(), config, result.bump(), progress);
+            spec.commandLine().getOut().println(result.moment());
+        } else {
+            print(Restoration.run(new BackupFile(Path.of(source), progress), config, bump), config, bump, progress);
+        }
+        return ExitCode.OK;
+    }
+
+    private void print(Restoration.Restored restored, ServerConfig config, RevisionBump bump, ProgressLines progress) {
         long revision = restored.info().header().revision();
         MemoryNeed memory = bump.isNone()
                 ? restored.info().memory()
@@ -107,6 +124,5 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
                 .getOut()
                 .println("The data needs a memory of " + memory.text() + ". Start the server with --data-dir "
                         + config.dataDir().toAbsolutePath());
-        return ExitCode.OK;
     }
 }

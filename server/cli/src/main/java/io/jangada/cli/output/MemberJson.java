@@ -29,6 +29,9 @@ public final class MemberJson {
         json.name("version").value(state.getVersion());
         json.name("indexBytes").value(state.getIndexBytes());
         json.name("indexLimitBytes").value(state.getIndexLimitBytes());
+        if (state.hasArchive()) {
+            JsonLine.value(json.name("archive"), state.getArchive());
+        }
         membership(json, state.getMembership());
         json.endObject();
     }

@@ -1,12 +1,13 @@
 package io.jangada.cli.output;
 
+import io.jangada.backup.read.ReplayReport;
 import io.jangada.server.etcdfile.Progress;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Prints progress and warnings. A step gets a line every two seconds and one at its end. */
-public final class ProgressLines implements Progress {
+public final class ProgressLines implements Progress, ReplayReport {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final PrintWriter out;
@@ -24,6 +25,16 @@ public final class ProgressLines implements Progress {
             out.println(step + ": " + 100 * done / total + "%");
             out.flush();
         }
+    }
+
+    @Override
+    public void progress(String step, long done, long total) {
+        report(step, done, total);
+    }
+
+    @Override
+    public void warn(String warning) {
+        warn(List.of(warning));
     }
 
     public void warn(List<String> warnings) {

@@ -1,12 +1,16 @@
 package io.jangada.cli.output;
 
+import io.jangada.api.internal.SafeText;
 import io.jangada.cli.client.AdminClient;
+import io.jangada.etcd.admin.Archive;
 import io.jangada.etcd.admin.MemberState;
 import io.jangada.etcd.admin.Progress;
 import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.rpc.StatusResponse;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -100,6 +104,48 @@ public final class StatusTable {
         return lines;
     }
 
+    /** Returns a line about the archive as the leader sees it, and one for each other member with a problem. */
+    public static List<String> archive(Collection<StateResponse> states) {
+        List<StateResponse> sorted = states.stream()
+                .sorted(Comparator.comparing(
+                        state -> state.getLeader() != state.getHeader().getMemberId()))
+                .toList();
+        List<String> lines = new ArrayList<>();
+        if (sorted.stream().noneMatch(StateResponse::hasArchive)) {
+            return lines;
+        }
+        lines.add("");
+        for (StateResponse state : sorted) {
+            String start = "continuous backup, seen by "
+                    + MemberTable.nameOf(state.getHeader().getMemberId(), state) + ": ";
+            Archive archive = state.getArchive();
+            if (!state.hasArchive()) {
+                lines.add(start + "this member has no backup-url. Set it on all members");
+            } else if (lines.size() == 1 || hasProblem(archive)) {
+                lines.add(start + describe(archive));
+            }
+        }
+        return lines;
+    }
+
+    public static boolean hasProblem(Archive archive) {
+        return archive.getLate() || !archive.getProblem().isEmpty();
+    }
+
+    private static String describe(Archive archive) {
+        String problem = archive.getProblem().isEmpty() && archive.getLate()
+                ? "the archive is slow, or this member does not see the same one as the leader"
+                : archive.getProblem();
+        return (archive.getLagMillis() == 0 ? "up to date" : "lag " + (archive.getLagMillis() + 999) / 1000 + " s")
+                + ", revision " + archive.getRevision() + ", newest change " + time(archive.getNewestChangeMillis())
+                + ", full backup " + time(archive.getNewestFullMillis())
+                + (problem.isEmpty() ? "" : "; " + SafeText.escape(problem));
+    }
+
+    private static String time(long millis) {
+        return millis == 0 ? "none" : Instant.ofEpochSecond(millis / 1000).toString();
+    }
+
     /** Returns the progress of each follower as the leader sees it, with a title. Empty if there are no followers. */
     public static List<String> followers(StateResponse leader) {
         TextTable table =
@@ -132,7 +178,7 @@ public final class StatusTable {
         return answer.getIsLearner() ? "learner" : answer.getLeader() == 0 ? "no leader" : "follower";
     }
 
-    private static String size(long bytes) {
+    public static String size(long bytes) {
         if (bytes < 10_000) {
             return bytes + " B";
         }

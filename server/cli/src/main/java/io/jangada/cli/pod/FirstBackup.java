@@ -1,5 +1,10 @@
 package io.jangada.cli.pod;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.jangada.backup.store.ArchiveUrl;
+import io.jangada.cli.backup.ArchiveRestore;
+import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ConfigReader;
 import io.jangada.server.config.ServerConfig;
@@ -8,14 +13,19 @@ import io.jangada.server.config.Settings;
 import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.Restoration;
 import io.jangada.server.data.RevisionBump;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The backup with whose state pod 0 founds a cluster. */
-public record FirstBackup(BackupFile file, RevisionBump bump) {
+/**
+ * The backup with whose state pod 0 founds a cluster.
+ *
+ * @param source a file, or the URL of an archive
+ */
+public record FirstBackup(String source, ArchiveRestore archive, RevisionBump bump) {
     private static final Logger LOG = LoggerFactory.getLogger(FirstBackup.class);
 
     /** Restores the backup into a folder, for a cluster whose only member is this server. Returns its identity. */
@@ -30,8 +40,11 @@ public record FirstBackup(BackupFile file, RevisionBump bump) {
                         // The IDs depend on the token, and must differ from those of an earlier restore.
                         Setting.INITIAL_CLUSTER_TOKEN, UUID.randomUUID().toString())
                 .forEach((setting, value) -> settings.put(setting, value, "jangada pod"));
-        Restoration.Restored restored =
-                Restoration.run(file, ConfigReader.readForRestore(null, settings, Map.of()), bump);
+        ServerConfig alone = ConfigReader.readForRestore(null, settings, Map.of());
+        Restoration.Restored restored = ArchiveUrl.isUrl(source)
+                ? archive.run(source, alone, bump, new ProgressLines(new PrintWriter(System.err, true, UTF_8)))
+                        .restored()
+                : Restoration.run(new BackupFile(Path.of(source)), alone, bump);
         restored.info().notes().forEach(note -> LOG.warn("{}", note));
         LOG.info(
                 "restored revision {} with {} keys from the backup",

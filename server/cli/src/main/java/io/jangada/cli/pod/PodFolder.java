@@ -1,6 +1,7 @@
 package io.jangada.cli.pod;
 
 import io.jangada.api.ClusterId;
+import io.jangada.backup.store.FolderTree;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -18,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +67,7 @@ public record PodFolder(
             Optional<Identity> known = new IdentityFile(folder).read();
             if (Files.exists(folder.resolve(RESTORING))) {
                 if (known.isPresent()) {
-                    delete(folder.resolve(RESTORING));
+                    FolderTree.delete(folder.resolve(RESTORING));
                 } else {
                     LOG.info("deleting the files of an unfinished restore in {}", folder);
                     erase(folder, RESTORING);
@@ -126,26 +126,18 @@ public record PodFolder(
         RealDisk.open(staging).sync();
         RealDisk.open(folder).sync();
         new IdentityFile(folder).write(identity);
-        delete(staging);
+        FolderTree.delete(staging);
     }
 
     /** Deletes all data. The file with this name is the last one, so that the next start continues after a crash. */
     private static void erase(Path folder, String last) throws IOException {
         for (Path content : data(folder)) {
             if (!content.endsWith(last)) {
-                delete(content);
+                FolderTree.delete(content);
             }
         }
         RealDisk.open(folder).sync();
-        delete(folder.resolve(last));
-    }
-
-    private static void delete(Path tree) throws IOException {
-        try (Stream<Path> files = Files.walk(tree)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FolderTree.delete(folder.resolve(last));
     }
 
     private static void requireEmpty(Path folder) throws IOException {

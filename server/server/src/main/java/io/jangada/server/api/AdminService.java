@@ -7,12 +7,14 @@ import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.TransferFailedException;
+import io.jangada.backup.write.ArchiveStatus;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerProgress;
 import io.jangada.etcd.admin.AdminGrpc;
+import io.jangada.etcd.admin.Archive;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
 import io.jangada.etcd.admin.Disk;
@@ -49,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +70,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final KeyUsage usage;
     private final KeyValueStore store;
     private final IndexQuota quota;
+    private final @Nullable Supplier<ArchiveStatus> archive;
 
     AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
         this.node = backend.node();
@@ -78,6 +82,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         this.limits = limits;
         this.usage = usage;
         this.store = backend.store();
+        this.archive = backend.archive();
         this.quota = new IndexQuota(backend);
         this.reads = new StoreReads(backend.readPool());
     }
@@ -91,8 +96,11 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private StateResponse state() {
         NodeStatus status = node.status();
         RaftStatus raft = status.raft();
-        return StateResponse.newBuilder()
-                .setHeader(headers.at(0, status))
+        StateResponse.Builder state = StateResponse.newBuilder();
+        if (archive != null) {
+            state.setArchive(describe(archive.get()));
+        }
+        return state.setHeader(headers.at(0, status))
                 .setRole(clusterView.isLearner() ? "LEARNER" : raft.role().name())
                 .setLeader(raft.leader().value())
                 .setFirstIndex(raft.firstIndex())
@@ -105,6 +113,17 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setVersion(ProductVersion.CURRENT.number())
                 .setIndexBytes(store.indexBytes())
                 .setIndexLimitBytes(quota.limitBytes())
+                .build();
+    }
+
+    private static Archive describe(ArchiveStatus archive) {
+        return Archive.newBuilder()
+                .setRevision(archive.revision())
+                .setNewestChangeMillis(archive.newestChangeMillis())
+                .setNewestFullMillis(archive.newestFullMillis())
+                .setLagMillis(archive.lagMillis())
+                .setLate(archive.isLate())
+                .setProblem(archive.problem())
                 .build();
     }
 

@@ -123,7 +123,8 @@ public final class ConfigReader {
                         (int) number(Setting.MAX_SNAPSHOTS),
                         number(Setting.DISK_RESERVE, 0, 1L << 50),
                         walDir(dataDir)),
-                history());
+                history(),
+                new ArchiveConfig(this).read(dataDir, number(Setting.DISK_RESERVE, 0, 1L << 50)));
     }
 
     /** Reads settings that count only at the first start. If they are invalid at a later start, uses the default. */
@@ -297,7 +298,7 @@ public final class ConfigReader {
         return number(setting, setting.range().least(), setting.range().most());
     }
 
-    private long number(Setting setting, long least, long most) {
+    long number(Setting setting, long least, long most) {
         long value = WholeNumber.parseLong(text(setting))
                 .orElseThrow(() -> invalid(setting, "it must be a whole number from " + least + " to " + most));
         if (value < least || value > most) {
@@ -346,6 +347,11 @@ public final class ConfigReader {
         } catch (IllegalArgumentException e) {
             throw invalid(setting, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns where a setting was given. */
+    String placeOf(Setting setting) {
+        return settings.get(setting).orElseThrow().place();
     }
 
     ConfigException invalid(Setting setting, String why) {

@@ -16,6 +16,7 @@ public final class GoDuration {
 
     private static final Pattern ALL = Pattern.compile("[+-]?(?:0|(?:" + PART.pattern() + "){1,30})");
 
+    private static final Pattern DAYS = Pattern.compile("(\\d{1,5})d((?:\\d.*)?)");
     private static final Duration MIN = Duration.ofMillis(1);
 
     /** Longer times have the same effect, and could overflow in a deadline. */
@@ -48,6 +49,16 @@ public final class GoDuration {
         }
         long nanos = sum.min(BigDecimal.valueOf(MAX.toNanos())).longValue();
         return Optional.of(text.startsWith("-") ? -nanos : nanos);
+    }
+
+    /** Returns a time that can also start with days, as in {@code 7d} or {@code 1d12h}; empty if the text is none. */
+    public static Optional<Duration> withDays(String text) {
+        Matcher days = DAYS.matcher(text);
+        return days.matches()
+                ? nanos(days.group(2).isEmpty() ? "0" : days.group(2))
+                        .map(rest ->
+                                Duration.ofDays(Long.parseLong(days.group(1))).plusNanos(rest))
+                : nanos(text).map(Duration::ofNanos);
     }
 
     private static long nanosOf(String unit) {

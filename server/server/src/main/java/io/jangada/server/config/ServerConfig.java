@@ -1,8 +1,10 @@
 package io.jangada.server.config;
 
+import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.core.config.Timing;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checked configuration of one server.
@@ -14,6 +16,7 @@ import java.util.List;
  * @param members the first members of the cluster, including this one; or the members that a new one asks
  * @param join client URLs of running members, which provide the membership
  * @param history the history that automatic compaction keeps
+ * @param archive null without continuous backups
  */
 public record ServerConfig(
         String name,
@@ -30,12 +33,16 @@ public record ServerConfig(
         ServerLimits limits,
         SecuritySettings security,
         StorageSettings storage,
-        HistoryLimit history) {
+        HistoryLimit history,
+        @Nullable ArchiveSettings archive) {
     /** The file in the data folder that the first start creates. */
     public static final String IDENTITY_FILE = "MEMBER";
 
     /** The subfolder of a data folder while a restore fills it. */
     public static final String RESTORING = "restoring.tmp";
+
+    /** The subfolder of a data folder with the changes that wait for the archive. */
+    public static final String ARCHIVE_BUFFER = "backup-buffer";
 
     /** The settings that say what the list of {@code members} means. */
     public record StartMode(boolean joins, boolean membersMoved) {}

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.backup.write.FirstUse;
 import io.jangada.kv.StateSummary;
 import io.jangada.server.etcdfile.EtcdExport;
 import io.jangada.server.etcdfile.EtcdImport;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The name {@code -} stands for the standard input or output. A pipe can be read only once. Input may be compressed
  * with gzip.
  */
-public final class BackupFile {
+public final class BackupFile implements RestoreSource {
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Path file;
@@ -244,6 +245,7 @@ public final class BackupFile {
      * @param scratch a folder for temporary files
      * @throws IOException if the file is invalid; the message says where and why
      */
+    @Override
     public BackupInfo restore(Path scratch, BackupInfo.Target target) throws IOException {
         return read(
                 scratch,
@@ -323,6 +325,9 @@ public final class BackupFile {
         Path database = file.resolve("member/snap/db");
         if (Files.isRegularFile(database)) {
             throw new IOException(file + " is a data folder of etcd. Name its file " + database);
+        }
+        if (Files.isRegularFile(file.resolve(FirstUse.NOTE))) {
+            throw new IOException(file + " is an archive. Name it as file:" + file);
         }
         if (Files.isDirectory(file) || Files.notExists(file)) {
             throw new IOException("there is no file " + file + ". Correct the path");

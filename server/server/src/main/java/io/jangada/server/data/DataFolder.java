@@ -38,7 +38,8 @@ final class DataFolder implements AutoCloseable {
             "version-2", "ZooKeeper");
 
     private static final String ROOT = "root";
-    private static final String OWN_NAMES = "LOCK|MEMBER(\\.tmp)?|RAISING|RESTORED|raft|kv|restoring\\.tmp";
+    private static final String OWN_NAMES =
+            "LOCK|MEMBER(\\.tmp)?|RAISING|RESTORED|raft|kv|backup-buffer|restoring\\.tmp";
 
     private final Path path;
     private final FileChannel lockFile;

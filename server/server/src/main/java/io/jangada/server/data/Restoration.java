@@ -1,6 +1,7 @@
 package io.jangada.server.data;
 
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.backup.store.FolderTree;
 import io.jangada.core.model.LogBase;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
@@ -10,10 +11,8 @@ import io.jangada.storage.NodeFolder;
 import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,11 +34,11 @@ public final class Restoration {
      */
     private static final Set<String> IGNORED_FILES = Set.of(LOCK, STAGING, "lost+found");
 
-    private final BackupFile backup;
+    private final RestoreSource backup;
     private final ServerConfig config;
     private final RevisionBump bump;
 
-    private Restoration(BackupFile backup, ServerConfig config, RevisionBump bump) {
+    private Restoration(RestoreSource backup, ServerConfig config, RevisionBump bump) {
         this.bump = bump;
         this.backup = backup;
         this.config = config;
@@ -53,7 +52,7 @@ public final class Restoration {
     public record Restored(Identity identity, BackupInfo info, List<String> ownerWarnings) {}
 
     /** Creates the configured data folder with the revision of the backup. */
-    public static Restored run(BackupFile backup, ServerConfig config) {
+    public static Restored run(RestoreSource backup, ServerConfig config) {
         return run(backup, config, RevisionBump.NONE);
     }
 
@@ -62,27 +61,37 @@ public final class Restoration {
      *
      * @throws StartException if this is not possible; the folder is unchanged then
      */
-    public static Restored run(BackupFile backup, ServerConfig config, RevisionBump bump) {
-        if (config.joins()) {
-            throw new StartException(
-                    "a backup can only be restored into a new cluster. Remove --join and --initial-cluster-state"
-                            + " existing; a member that joins a running cluster gets the state from its members");
-        }
+    public static Restored run(RestoreSource backup, ServerConfig config, RevisionBump bump) {
+        check(config);
         Restoration restoration = new Restoration(backup, config, bump);
         Path path = config.dataDir();
         Path made = firstMissing(path.toAbsolutePath());
         boolean locked = Files.exists(path.resolve(LOCK));
         try {
-            if (Files.isDirectory(path)) {
-                restoration.requireEmpty(path);
-            }
+
             try (DataFolder folder = DataFolder.open(path)) {
-                restoration.requireEmpty(path);
-                remove(path.resolve(STAGING));
+                requireEmpty(path);
+                FolderTree.delete(path.resolve(STAGING));
                 return restoration.intoLocked(folder, made, locked);
             }
         } catch (IOException e) {
             throw new StartException("cannot restore the backup into " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Checks that the settings describe a member of a new cluster with an empty folder. */
+    public static void check(ServerConfig config) {
+        if (config.joins()) {
+            throw new StartException(
+                    "a backup can only be restored into a new cluster. Remove --join and --initial-cluster-state"
+                            + " existing; a member that joins a running cluster gets the state from its members");
+        }
+        try {
+            if (Files.isDirectory(config.dataDir())) {
+                requireEmpty(config.dataDir());
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot restore the backup into " + config.dataDir() + ": " + e.getMessage(), e);
         }
     }
 
@@ -108,7 +117,7 @@ public final class Restoration {
         }
     }
 
-    private void requireEmpty(Path folder) throws IOException {
+    private static void requireEmpty(Path folder) throws IOException {
         try (Stream<Path> found = Files.list(folder)) {
             List<String> names = found.map(path -> String.valueOf(path.getFileName()))
                     .filter(name -> !IGNORED_FILES.contains(name))
@@ -175,31 +184,19 @@ public final class Restoration {
     }
 
     private static void undo(DataFolder folder, @Nullable Path made, boolean locked) throws IOException {
-        remove(folder.path().resolve("MEMBER"));
-        remove(folder.path().resolve("MEMBER.tmp"));
-        remove(new RestoreMark(folder.path()).file());
-        remove(folder.log());
-        remove(folder.path().resolve(STAGING));
+        FolderTree.delete(folder.path().resolve("MEMBER"));
+        FolderTree.delete(folder.path().resolve("MEMBER.tmp"));
+        FolderTree.delete(new RestoreMark(folder.path()).file());
+        FolderTree.delete(folder.log());
+        FolderTree.delete(folder.path().resolve(STAGING));
         if (!locked) {
-            remove(folder.path().resolve(LOCK));
+            FolderTree.delete(folder.path().resolve(LOCK));
         }
         // Each folder is empty now, unless another restore uses it too. Then its deletion fails.
         for (Path empty = folder.path().toAbsolutePath();
                 made != null && empty != null && empty.startsWith(made);
                 empty = empty.getParent()) {
             Files.delete(empty);
-        }
-    }
-
-    private static void remove(Path tree) throws IOException {
-        List<Path> files;
-        try (Stream<Path> found = Files.walk(tree)) {
-            files = found.sorted(Comparator.reverseOrder()).toList();
-        } catch (NoSuchFileException e) {
-            return;
-        }
-        for (Path file : files) {
-            Files.delete(file);
         }
     }
 

@@ -6,6 +6,7 @@ import io.jangada.api.DiskStatus;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.StorageSpace;
 import io.jangada.api.error.OverloadedException;
+import io.jangada.backup.write.ArchiveStatus;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.kv.model.Alarm;
@@ -39,6 +40,9 @@ record ServerMetrics(Backend backend, MetricsText text) {
         writeStore();
         writeDisk(status.disk());
         writeLimits(backend.budget());
+        if (backend.archive() != null) {
+            writeArchive(backend.archive().get());
+        }
         expiries.forEach((connections, expiry) -> text.gauge(
                 "jangada_certificate_expiry_seconds",
                 label("connections", connections),
@@ -77,6 +81,29 @@ record ServerMetrics(Backend backend, MetricsText text) {
                     "1 if this member knows an alarm of this type for any member",
                     alarms.stream().anyMatch(alarm -> alarm.type() == type));
         }
+    }
+
+    private void writeArchive(ArchiveStatus archive) {
+        text.gauge(
+                "jangada_backup_lag_seconds",
+                "Age of the oldest change that the archive cannot restore yet; 0 if there is none",
+                archive.lagMillis() / 1e3);
+        text.gauge(
+                "jangada_backup_newest_change_seconds",
+                "Time of the newest archived change, in seconds since 1970; 0 if it is unknown",
+                archive.newestChangeMillis() / 1000);
+        text.gauge(
+                "jangada_backup_newest_full_seconds",
+                "Time of the newest full backup, in seconds since 1970; 0 if it is unknown",
+                archive.newestFullMillis() / 1000);
+        text.gauge("jangada_backup_revision", "The newest archived revision", archive.revision());
+        text.gauge("jangada_backup_interval_seconds", "The setting backup-interval", archive.intervalMillis() / 1e3);
+        text.flag(
+                "jangada_backup_failing",
+                "",
+                "1 if the last attempt to use the archive has failed",
+                !archive.problem().isEmpty());
+        text.counter("jangada_backup_gaps_total", "Gaps in the archive that this member has seen", archive.gaps());
     }
 
     private void writeDisk(DiskStatus disk) {

@@ -19,7 +19,7 @@ const PARTS = [
 ];
 
 export function showCluster(view, signal) {
-  const render = () => update(view, cluster.self ? [summary(), members(), timeline()] : hint('Connecting …'));
+  const render = () => update(view, cluster.self ? [summary(), archive(), members(), timeline()] : hint('Connecting …'));
   clusterEvents.addEventListener('change', render, {signal});
   render();
 }
@@ -38,6 +38,17 @@ function summary() {
     figure('Store', size(self.status.dbSize)),
     cluster.index && figure(`Index, of ${size(cluster.index.limitBytes)}`,
       h('span', {id: 'index', title: size(cluster.index.bytes)}, `${indexPercent()} %`)));
+}
+
+function archive() {
+  const state = cluster.self.state.archive;
+  if (!state) return '';
+  const time = millis => Number(millis ?? 0) === 0 ? 'none' : dayAndTime(Number(millis));
+  const lag = Math.ceil(Number(state.lag_millis ?? 0) / 1000);
+  return h(state.late || state.problem ? 'p.problem' : 'p.good', {id: 'archive'},
+    `Continuous backup: revision ${count(state.revision ?? 0)}, newest change ${time(state.newest_change_millis)}, `,
+    `full backup ${time(state.newest_full_millis)}, ${lag === 0 ? 'up to date' : `lag ${count(lag)} s`}. `,
+    state.problem ?? '');
 }
 
 function members() {

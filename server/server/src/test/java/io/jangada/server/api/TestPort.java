@@ -111,7 +111,8 @@ public final class TestPort implements AutoCloseable {
                 memory,
                 Timing.DEFAULT,
                 Instant.EPOCH,
-                2);
+                2,
+                null);
         port = ClientPort.open(
                 backend, ClientListeners.of(List.of(new HttpUrl("127.0.0.1", 0))), TlsSettings.NONE, null);
     }

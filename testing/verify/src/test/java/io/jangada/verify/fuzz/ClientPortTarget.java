@@ -133,7 +133,8 @@ abstract class ClientPortTarget implements FuzzTarget {
                 budget,
                 config.timing(),
                 Instant.EPOCH,
-                2);
+                2,
+                null);
         port = ClientPort.open(backend, ClientListeners.of(List.of(new HttpUrl(HOST, 0))), TlsSettings.NONE, null);
         appender.start();
         log.addAppender(appender);

@@ -14,6 +14,7 @@ import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,6 +28,11 @@ final class KubeadmMember implements AutoCloseable {
     private final Path folder;
     private final KubeadmCertificates certificates;
     private final int firstPort = FreePorts.takeRange(3);
+    private final Map<String, String> environment = new HashMap<>(Map.of(
+            "ETCD_UNSUPPORTED_ARCH",
+            System.getProperty("os.arch"),
+            "JANGADA_JAVA_OPTS",
+            "-Xmx512m " + ServerCommand.SHORT_RUN));
     private @Nullable ChildProcess process;
 
     KubeadmMember(String name, Path folder, KubeadmCertificates certificates) {
@@ -69,6 +75,20 @@ final class KubeadmMember implements AutoCloseable {
                 "--initial-cluster=" + initialCluster(cluster));
     }
 
+    /** Turns on continuous backups for the next start. */
+    void archiveTo(String url) {
+        environment.put("JANGADA_BACKUP_URL", url);
+    }
+
+    /** Returns the flags with which a client connects to this member. */
+    List<String> clientFlags() {
+        return List.of(
+                "--endpoints=" + clientUrl(),
+                "--cacert=" + certificates.certificate(AUTHORITY),
+                "--cert=" + certificates.certificate(STORE_CLIENT),
+                "--key=" + certificates.key(STORE_CLIENT));
+    }
+
     void startEtcd() {
         start(List.of("etcd"), List.of(this), List.of());
     }
@@ -99,11 +119,6 @@ final class KubeadmMember implements AutoCloseable {
                 "--peer-trusted-ca-file=" + certificates.certificate(AUTHORITY),
                 "--snapshot-count=10000"));
         command.addAll(more);
-        Map<String, String> environment = Map.of(
-                "ETCD_UNSUPPORTED_ARCH",
-                System.getProperty("os.arch"),
-                "JANGADA_JAVA_OPTS",
-                "-Xmx512m " + ServerCommand.SHORT_RUN);
         process = ChildProcess.start(command, folder, environment, folder.resolve(name + ".log"));
     }
 
@@ -141,16 +156,9 @@ final class KubeadmMember implements AutoCloseable {
     }
 
     ChildProcess.Finished tryEtcdctl(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "ETCDCTL_API=3",
-                "etcdctl",
-                "--endpoints=" + clientUrl(),
-                "--dial-timeout=50s",
-                "--command-timeout=50s",
-                "--cacert=" + certificates.certificate(AUTHORITY),
-                "--cert=" + certificates.certificate(STORE_CLIENT),
-                "--key=" + certificates.key(STORE_CLIENT)));
+        List<String> command = new ArrayList<>(
+                List.of("env", "ETCDCTL_API=3", "etcdctl", "--dial-timeout=50s", "--command-timeout=50s"));
+        command.addAll(clientFlags());
         command.addAll(List.of(arguments));
         return ChildProcess.run(command, folder, "", LIMIT);
     }

@@ -13,6 +13,7 @@ import io.jangada.verify.process.TreeRemoval;
 import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,59 @@ final class KubernetesTest {
         try (KubeApiServer api = apiServer(certificates, List.of(etcdAgain))) {
             assertThat(objects(api)).isEqualTo(objects);
             api.create(CONFIG_MAPS, "{'metadata':{'name':'after'}}");
+        }
+    }
+
+    @Test
+    void deletedObjectsReturnFromTheArchive() throws Exception {
+        assumeTrue(KubeApiServer.program().isPresent(), "kube-apiserver is not installed; set KUBE_BIN to its folder");
+        KubeadmCertificates certificates = new KubeadmCertificates(folder);
+        String url = "file:" + folder.resolve("archive");
+        KubeadmMember first = member("first", certificates);
+        first.archiveTo(url);
+        first.startJangada(List.of(first));
+        first.awaitHealth();
+        Map<String, String> objects;
+        Instant before;
+        try (KubeApiServer api = apiServer(certificates, List.of(first))) {
+            createObjects(api);
+            objects = objects(api);
+            before = Instant.now();
+            Stream.of(CONFIG_MAPS, SECRETS, EVENTS, THINGS).forEach(api::delete);
+            assertThat(api.list(SECRETS)).isEmpty();
+            Waiting.until(
+                    "the deletion is in the archive",
+                    LIMIT,
+                    () -> LocalCommand.run("backup", "history", url, "/registry/example.test/things/t/one")
+                            .output()
+                            .contains("deleted"),
+                    first::log);
+
+            // The running API server sees recovered keys.
+            jangada(Stream.concat(
+                            Stream.of(
+                                    "backup",
+                                    "recover",
+                                    url,
+                                    "--prefix=/registry/configmaps/t/",
+                                    "--time=" + before,
+                                    "--yes"),
+                            first.clientFlags().stream())
+                    .toArray(String[]::new));
+            Waiting.until(
+                    "the recovered objects", LIMIT, () -> api.list(CONFIG_MAPS).size() == 61, api::lastLines);
+        }
+        first.stop();
+
+        KubeadmMember restored = member("restored", certificates);
+        jangada(Stream.concat(
+                        Stream.of("snapshot", "restore", url, "--time=" + before),
+                        restored.identityFlags(List.of(restored)).stream())
+                .toArray(String[]::new));
+        restored.startJangada(List.of(restored));
+        restored.awaitHealth();
+        try (KubeApiServer api = apiServer(certificates, List.of(restored))) {
+            assertThat(objects(api)).isEqualTo(objects);
         }
     }
 

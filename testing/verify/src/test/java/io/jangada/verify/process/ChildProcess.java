@@ -95,7 +95,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /** Returns the standard input of the process. */
-    BufferedWriter input() {
+    public BufferedWriter input() {
         return process.outputWriter();
     }
 

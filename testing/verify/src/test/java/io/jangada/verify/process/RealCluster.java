@@ -64,6 +64,13 @@ public final class RealCluster implements KvTarget {
         return create(size, spares, folder, flags, unused -> {}).started();
     }
 
+    /** Starts a cluster whose nodes have additional flags and environment variables. */
+    public static RealCluster start(int size, Path folder, List<String> flags, Map<String, String> environment) {
+        RealCluster cluster = create(size, 0, folder, flags, unused -> {});
+        cluster.nodes.forEach(node -> node.setEnvironment(environment));
+        return cluster.started();
+    }
+
     /** Starts a cluster of an earlier release. */
     public static RealCluster start(Release release, int size, Path folder, List<String> flags) {
         RealCluster cluster = create(size, 0, folder, flags, unused -> {});

@@ -23,7 +23,7 @@ public final class ServerCommand {
      * Returns the command of a server with these flags and Java options. It disables the optimizing compiler, which
      * would use most of the CPU, because the tests start hundreds of servers that run for seconds.
      */
-    static List<String> server(List<String> javaOptions, List<String> flags) {
+    public static List<String> server(List<String> javaOptions, List<String> flags) {
         List<String> command = new ArrayList<>(List.of(java(), "-Xms64m", "-Xmx512m", "-XX:+UseSerialGC", SHORT_RUN));
         command.addAll(ClassArchive.serverOptions());
         command.add(ExtractedLibrary.OPTION);

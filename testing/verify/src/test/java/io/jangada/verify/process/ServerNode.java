@@ -13,6 +13,7 @@ public final class ServerNode {
     private final Path folder;
     private final List<String> javaOptions;
     private final List<String> flags;
+    private Map<String, String> environment = Map.of();
     private @Nullable Release release;
     private @Nullable ChildProcess process;
 
@@ -38,6 +39,11 @@ public final class ServerNode {
         release = earlier;
     }
 
+    /** Sets further variables for the next starts. */
+    void setEnvironment(Map<String, String> variables) {
+        environment = variables;
+    }
+
     public void useThisBuild() {
         release = null;
     }
@@ -49,7 +55,7 @@ public final class ServerNode {
         }
         List<String> command =
                 release == null ? ServerCommand.server(javaOptions, flags) : release.server(javaOptions, flags);
-        process = ChildProcess.start(command, folder, Map.of(), folder.resolve(name + ".log"));
+        process = ChildProcess.start(command, folder, environment, folder.resolve(name + ".log"));
     }
 
     public long pid() {

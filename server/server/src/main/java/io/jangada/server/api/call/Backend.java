@@ -1,6 +1,7 @@
 package io.jangada.server.api.call;
 
 import io.jangada.api.RaftNode;
+import io.jangada.backup.write.ArchiveStatus;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
@@ -14,11 +15,14 @@ import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget;
 import java.time.Instant;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that the services use to access the node and its store.
  *
  * @param restoredAt the time of the last restore or recovery that has not raised the revision, or the epoch
+ * @param archive null without continuous backups
  */
 public record Backend(
         RaftNode<KvResponse> node,
@@ -34,5 +38,6 @@ public record Backend(
         ClientBudget budget,
         Timing timing,
         Instant restoredAt,
-        int keptSnapshots)
+        int keptSnapshots,
+        @Nullable Supplier<ArchiveStatus> archive)
         implements LocalMember {}

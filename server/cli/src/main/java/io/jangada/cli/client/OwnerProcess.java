@@ -1,14 +1,12 @@
-package io.jangada.cli;
+package io.jangada.cli.client;
 
-import io.jangada.cli.client.ClientException;
-import io.jangada.cli.client.Ownership;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A process that runs while this one owns a lock. */
-final class OwnerProcess {
+public final class OwnerProcess {
     private final Process process;
 
     private OwnerProcess(Process process) {
@@ -16,7 +14,7 @@ final class OwnerProcess {
     }
 
     /** Starts a process. If a signal ends this process, it stops the other one first and then releases the lock. */
-    static OwnerProcess start(List<String> command, Map<String, String> environment, Ownership lock) {
+    public static OwnerProcess start(List<String> command, Map<String, String> environment, Ownership lock) {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().putAll(environment);
         try {
@@ -34,16 +32,16 @@ final class OwnerProcess {
         }
     }
 
-    CompletableFuture<?> onExit() {
+    public CompletableFuture<?> onExit() {
         return process.onExit();
     }
 
-    int exitCode() {
+    public int exitCode() {
         return process.exitValue();
     }
 
     /** Sends SIGTERM and waits until the process has ended. */
-    void stop() {
+    public void stop() {
         process.destroy();
         var unused = process.onExit().join();
     }

@@ -1,0 +1,65 @@
+package io.jangada.server;
+
+import io.jangada.api.RaftNode;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.write.ArchiveSettings;
+import io.jangada.backup.write.ArchivingMember;
+import io.jangada.backup.write.FirstUse;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.Alarm;
+import io.jangada.server.cluster.Identity;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartException;
+import java.io.IOException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Connects a member to its archive. */
+record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) implements ArchivingMember {
+    private static final long BARRIER_SECONDS = 30;
+
+    /** Checks an archive that this member has not used before. */
+    static void check(ServerConfig config) {
+        ArchiveSettings settings = config.archive();
+        try {
+            if (settings != null) {
+                new FirstUse(settings).check();
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot start with this backup-url: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Facts facts() {
+        RaftStatus raft = node.status().raft();
+        Membership members = raft.currentMembership();
+        // The state of a corrupt member must not become the base of restores.
+        boolean corrupt = store.alarms().stream()
+                .anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT
+                        && alarm.member() == identity.self().value());
+        return new Facts(
+                identity.cluster().value(),
+                members.identity(),
+                members.infoOf(identity.self()).incarnation(),
+                raft.leads() && !corrupt,
+                !raft.leader().equals(NodeId.NONE),
+                members.members().size() == 1);
+    }
+
+    @Override
+    public void awaitCurrent() throws IOException {
+        try {
+            node.readBarrier().get(BARRIER_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ArchiveException("the server stops", e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new ArchiveException("a full backup needs a leader with a majority. See 'jangada status'", e);
+        }
+    }
+}

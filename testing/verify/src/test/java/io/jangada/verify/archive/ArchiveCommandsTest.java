@@ -1,0 +1,171 @@
+package io.jangada.verify.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.verify.process.ChildProcess;
+import io.jangada.verify.process.LocalCommand;
+import io.jangada.verify.process.MetricsProbe;
+import io.jangada.verify.process.RealCluster;
+import io.jangada.verify.process.StartScript;
+import io.jangada.verify.process.Waiting;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands for an archive in a folder, as the manual shows them. */
+@Tag("slow")
+@Timeout(600)
+final class ArchiveCommandsTest {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    @TempDir
+    Path folder = Path.of("");
+
+    private String url() {
+        return "file:" + folder.resolve("archive");
+    }
+
+    private List<String> archiveFlags() {
+        return List.of("--backup-url=" + url(), "--backup-interval=200ms");
+    }
+
+    private static String jangada(RealCluster cluster, String... words) {
+        return succeed(Stream.concat(
+                        Stream.of(words),
+                        Stream.of(
+                                "--timeout=60000",
+                                "--endpoints=" + cluster.endpoints().get(0)))
+                .toArray(String[]::new));
+    }
+
+    private static String succeed(String... words) {
+        ChildProcess.Finished finished = LocalCommand.run(words);
+        assertThat(finished.exitCode()).as(finished.output()).isZero();
+        return finished.output();
+    }
+
+    private static void awaitArchived(RealCluster cluster) {
+        Waiting.until(
+                "the archive",
+                LIMIT,
+                () -> Objects.equals(
+                        MetricsProbe.read(cluster.endpoints().get(0)).get("jangada_backup_lag_seconds"), 0.0),
+                cluster::logs);
+    }
+
+    @Test
+    void recoverUndoesADeletionAndOverwritesNoLaterChange() throws IOException {
+        try (RealCluster cluster = RealCluster.start(1, 0, folder, archiveFlags())) {
+            awaitArchived(cluster);
+            for (String key : List.of("/a/1", "/a/2", "/a/3", "/a/same", "/b/1")) {
+                jangada(cluster, "put", key, "old");
+            }
+            String lease = jangada(cluster, "lease", "grant", "600").replaceAll("(?s).*?([0-9a-f]{16}).*", "$1");
+            jangada(cluster, "put", "/a/lock", "old", "--lease=" + lease);
+            jangada(cluster, "lease", "revoke", lease);
+            jangada(cluster, "del", "/a/1", "/a/3");
+            jangada(cluster, "put", "/a/3", "wrong");
+            jangada(cluster, "put", "/a/new", "new");
+            jangada(cluster, "del", "/b/1");
+            awaitArchived(cluster);
+
+            assertThat(jangada(cluster, "status")).contains("continuous backup, seen by n1: up to date, revision 12");
+            assertThat(succeed("backup", "list", url())).contains("1 to 12");
+            assertThat(succeed("backup", "history", url(), "/a/", "--prefix"))
+                    .containsSubsequence(
+                            "revision 2  /a/1  created, 3 bytes",
+                            "revision 8  /a/lock  deleted with its lease",
+                            "revision 9  /a/2  deleted",
+                            "revision 10  /a/3  changed")
+                    .doesNotContain("/b/1");
+
+            String[] recover = {
+                "backup",
+                "recover",
+                url(),
+                "--prefix=/a/",
+                "--revision=7",
+                "--endpoints=" + cluster.endpoints().get(0),
+                "--timeout=60000"
+            };
+            assertThat(ChildProcess.run(StartScript.command(recover), folder, "", LIMIT)
+                            .output())
+                    .containsSubsequence(
+                            "recreate  /a/1",
+                            "overwrite  /a/3",
+                            "skip (its lease has ended)  /a/lock",
+                            "keep (new)  /a/new",
+                            "Nothing was changed")
+                    .doesNotContain("/a/same");
+            answerAfterAChange(cluster, recover);
+
+            assertThat(jangada(cluster, "get", "/", "--prefix").replace('\n', ' '))
+                    .isEqualTo("/a/1 old /a/2 meanwhile /a/3 old /a/new new /a/same old ");
+            jangada(cluster, "backup", "recover", url(), "--prefix=/a/", "--revision=7", "--delete-new", "--yes");
+            assertThat(jangada(cluster, "get", "/", "--prefix").replace('\n', ' '))
+                    .isEqualTo("/a/1 old /a/2 old /a/3 old /a/same old ");
+        }
+    }
+
+    private void answerAfterAChange(RealCluster cluster, String... words) throws IOException {
+        Path log = folder.resolve("recover.log");
+        try (ChildProcess command = ChildProcess.start(StartScript.command(words), folder, Map.of(), log)) {
+            Waiting.until("the question", LIMIT, () -> command.log().contains("Answer yes or no"), command::log);
+            jangada(cluster, "put", "/a/2", "meanwhile");
+            try (BufferedWriter input = command.input()) {
+                input.write("yes\n");
+            }
+            assertThat(command.awaitExit(LIMIT)).isOne();
+            assertThat(command.log()).contains("not written (changed meanwhile)  /a/2", "Wrote 2 of 3 keys");
+        }
+    }
+
+    @Test
+    void allMembersGetTheSameStateWhileTheArchiveGrows() throws IOException {
+        try (RealCluster old = RealCluster.start(1, 0, folder, archiveFlags())) {
+            jangada(old, "put", "key", "first");
+            awaitArchived(old);
+            Consumer<List<String>> restore = flags -> {
+                succeed(Stream.concat(Stream.of("snapshot", "restore", url()), flags.stream())
+                        .toArray(String[]::new));
+                jangada(old, "put", "key", "later");
+                awaitArchived(old);
+            };
+
+            try (RealCluster copy = RealCluster.startPrepared(
+                    3, Files.createDirectory(folder.resolve("copy")), archiveFlags(), restore)) {
+                assertThat(jangada(copy, "get", "key")).isEqualTo("key\nfirst\n");
+                assertThat(LocalCommand.run(
+                                        "watch",
+                                        "key",
+                                        "--rev=3",
+                                        "--endpoints=" + copy.endpoints().get(0))
+                                .output())
+                        .contains("compacted");
+                jangada(copy, "put", "key", "of the copy");
+                awaitArchived(copy);
+                jangada(old, "put", "key", "of the original");
+                awaitArchived(old);
+            }
+        }
+
+        assertThat(succeed("backup", "list", url())).contains(" to 6 ", " to 1000000003 ");
+        String data = "--data-dir=" + folder.resolve("third");
+        assertThat(LocalCommand.run("snapshot", "restore", url(), data).output())
+                .contains("use --timeline with one of");
+        // Clients of the copy have seen revisions above a billion.
+        assertThat(succeed("snapshot", "restore", url(), "--revision=6", data))
+                .contains("starts at revision 2000000006");
+    }
+}
