@@ -88,7 +88,11 @@ public final class LargeStore {
         measure(
                 "backup",
                 true,
-                () -> server.saveBackup(cluster.clientUrl(client.leaderIndex()), folder.resolve("backup")));
+                () -> server.run(
+                        "snapshot",
+                        "save",
+                        folder.resolve("backup").toString(),
+                        "--endpoints=" + cluster.clientUrl(client.leaderIndex())));
         Files.delete(folder.resolve("backup"));
         compact(Long.MAX_VALUE);
         measure("kill and restart", size.members > 1, () -> cluster.restart(follower(size)));

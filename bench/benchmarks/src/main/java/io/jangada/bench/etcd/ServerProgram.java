@@ -3,6 +3,7 @@ package io.jangada.bench.etcd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -40,15 +41,14 @@ public record ServerProgram(String title, String program, String javaOptions) {
         return List.of("env", "-u", "JANGADA_MEMORY", "JANGADA_JAVA_OPTS=" + javaOptions, program);
     }
 
-    /** Saves a backup with the command line of Jangada. */
-    void saveBackup(String endpoint, Path file) throws IOException, InterruptedException {
-        String jangada = Path.of(program).resolveSibling("../jangada").toString();
-        Process process = new ProcessBuilder(jangada, "snapshot", "save", file.toString(), "--endpoints", endpoint)
-                .redirectErrorStream(true)
-                .start();
+    /** Runs a command of {@code jangada}. */
+    void run(String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(words));
+        command.add(0, Path.of(program).resolveSibling("../jangada").toString());
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException("'jangada snapshot save' has failed: " + output);
+            throw new IOException("'jangada " + String.join(" ", words) + "' has failed: " + output);
         }
     }
 

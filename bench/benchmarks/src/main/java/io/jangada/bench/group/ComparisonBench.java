@@ -1,6 +1,7 @@
 package io.jangada.bench.group;
 
 import io.jangada.RaftHost;
+import io.jangada.bench.etcd.ArchiveCost;
 import io.jangada.bench.etcd.EtcdRequest;
 import io.jangada.bench.etcd.EtcdServer;
 import io.jangada.bench.etcd.Footprint;
@@ -18,6 +19,7 @@ import io.jangada.bench.report.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -58,11 +60,11 @@ public final class ComparisonBench extends ReportCommand {
             names = "--only",
             paramLabel = "PART",
             split = ",",
-            description = "The loads to measure (default: all except follower, remote, idle, steady, footprint and"
-                    + " large). For libraries: closed, and open, which includes closed. For Jangada: follower and"
+            description = "The loads to measure (default: all except follower, remote, idle, steady, footprint, large"
+                    + " and archive). For libraries: closed, and open, which includes closed. For Jangada: follower and"
                     + " remote. With --groups: closed and idle. For servers: put, range, txn; kubernetes, which is"
                     + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; steady;"
-                    + " footprint; and large, which measures only Jangada.")
+                    + " footprint; large and archive, which measure only Jangada.")
     private Set<Part> selected = EnumSet.noneOf(Part.class);
 
     @Option(
@@ -84,14 +86,14 @@ public final class ComparisonBench extends ReportCommand {
             names = "--keys",
             paramLabel = "N",
             defaultValue = "20000",
-            description = "Keys for the loads kubernetes, steady and large (default: ${DEFAULT-VALUE}).")
+            description = "Keys for the loads kubernetes, steady, large and archive (default: ${DEFAULT-VALUE}).")
     private int keys;
 
     @Option(
             names = "--members",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Members for the load large (default: ${DEFAULT-VALUE}).")
+            description = "Members for the loads large and archive (default: ${DEFAULT-VALUE}).")
     private int members;
 
     @Option(
@@ -241,7 +243,7 @@ public final class ComparisonBench extends ReportCommand {
     }
 
     private boolean measuresSizes() {
-        return selected.contains(Part.FOOTPRINT) || selected.contains(Part.LARGE);
+        return selected.contains(Part.FOOTPRINT) || selected.contains(Part.LARGE) || selected.contains(Part.ARCHIVE);
     }
 
     private List<Table> measureSizes() throws InterruptedException {
@@ -255,6 +257,11 @@ public final class ComparisonBench extends ReportCommand {
         if (selected.contains(Part.LARGE)) {
             LargeStore.Size size = new LargeStore.Size(positive("--members", members), keys, valueBytes, seconds());
             tables.addAll(repeat("the large store", () -> LargeStore.run(jangada(keys), size, folder())));
+        }
+        if (selected.contains(Part.ARCHIVE)) {
+            LargeStore.Size size = new LargeStore.Size(positive("--members", members), keys, valueBytes, seconds());
+            ArchiveCost cost = new ArchiveCost(jangada(keys), size, Duration.ofSeconds(serverWarmUpSeconds));
+            tables.addAll(repeat("the archive", () -> cost.run(folder())));
         }
         return tables;
     }

@@ -26,7 +26,8 @@ public enum Part {
     SMALL_PUT,
     STEADY,
     FOOTPRINT,
-    LARGE;
+    LARGE,
+    ARCHIVE;
 
     /** Returns the name on the command line. */
     @Override
