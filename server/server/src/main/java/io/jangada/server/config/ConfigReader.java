@@ -122,9 +122,9 @@ public final class ConfigReader {
                         number(Setting.SNAPSHOT_CATCHUP_ENTRIES),
                         (int) number(Setting.MAX_SNAPSHOTS),
                         number(Setting.DISK_RESERVE, 0, 1L << 50),
-                        walDir(dataDir)),
-                history(),
-                new ArchiveConfig(this).read(dataDir, number(Setting.DISK_RESERVE, 0, 1L << 50)));
+                        walDir(dataDir),
+                        new ArchiveConfig(this).read(dataDir, number(Setting.DISK_RESERVE, 0, 1L << 50))),
+                history());
     }
 
     /** Reads settings that count only at the first start. If they are invalid at a later start, uses the default. */

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param members the first members of the cluster, including this one; or the members that a new one asks
  * @param join client URLs of running members, which provide the membership
  * @param history the history that automatic compaction keeps
- * @param archive null without continuous backups
  */
 public record ServerConfig(
         String name,
@@ -33,8 +32,7 @@ public record ServerConfig(
         ServerLimits limits,
         SecuritySettings security,
         StorageSettings storage,
-        HistoryLimit history,
-        @Nullable ArchiveSettings archive) {
+        HistoryLimit history) {
     /** The file in the data folder that the first start creates. */
     public static final String IDENTITY_FILE = "MEMBER";
 
@@ -55,6 +53,11 @@ public record ServerConfig(
     /** Returns whether the URLs in {@code members} replace those in the membership. */
     public boolean membersMoved() {
         return mode.membersMoved();
+    }
+
+    /** Returns the settings of continuous backups; null if they are off. */
+    public @Nullable ArchiveSettings archive() {
+        return storage.archive();
     }
 
     /** Returns the addresses of {@code listen-client-urls}. */

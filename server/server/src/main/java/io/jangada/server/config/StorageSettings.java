@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.backup.write.ArchiveSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param retained the number of snapshots that are kept
  * @param reserveBytes if the file system has less free space, writes are rejected
  * @param walDir the folder for the log; null if the log is in the data folder
+ * @param archive null without continuous backups
  */
 public record StorageSettings(
         long count,
@@ -19,4 +21,5 @@ public record StorageSettings(
         long catchUpEntries,
         int retained,
         long reserveBytes,
-        @Nullable Path walDir) {}
+        @Nullable Path walDir,
+        @Nullable ArchiveSettings archive) {}
