@@ -140,7 +140,7 @@ public final class ArchiveTimeline {
         return damage;
     }
 
-    /** Returns a sentence for each object that is of no use. */
+    /** Returns a sentence for each object that no restore can use. */
     public List<String> notes() {
         return notes;
     }

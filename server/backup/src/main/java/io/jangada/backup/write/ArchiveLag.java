@@ -74,7 +74,7 @@ final class ArchiveLag {
     }
 
     /** Finds the oldest waiting change. The buffer must cover the end of the archive. */
-    void measure(SegmentWriter segments, long applied) throws IOException {
+    void measure(SegmentUpload segments, long applied) throws IOException {
         long now = System.currentTimeMillis();
         ArchivedChange first = segments.firstChange(archived, applied);
         if (first == null) {

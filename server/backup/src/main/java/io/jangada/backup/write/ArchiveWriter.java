@@ -40,7 +40,7 @@ public final class ArchiveWriter implements AutoCloseable {
     private final ArchivingMember member;
     private final ObjectStore objects;
     private final TimelineChoice timelines;
-    private final SegmentWriter segments;
+    private final SegmentUpload segments;
     private final FullBackups fulls;
     private final ArchiveLag lag;
     private final Thread thread = new Thread(this::run, "jangada-archive");
@@ -68,7 +68,7 @@ public final class ArchiveWriter implements AutoCloseable {
         this.member = member;
         this.objects = objects;
         this.timelines = new TimelineChoice(objects, source, member);
-        this.segments = new SegmentWriter(settings, objects, source);
+        this.segments = new SegmentUpload(settings, objects, source);
         this.fulls = new FullBackups(settings, objects, source);
         this.lag = new ArchiveLag(settings, source, fulls);
         this.roundNanos = startNanos - settings.intervals(IDLE_ROUND);

@@ -23,7 +23,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the buffered changes to the archive. Not thread-safe. */
-final class SegmentWriter {
+final class SegmentUpload {
     private static final long SEGMENT_BYTES = 16 << 20;
 
     private final ArchiveSettings settings;
@@ -33,7 +33,7 @@ final class SegmentWriter {
     /** The samples of the keys follow each other, so that a verification compares all keys in turn. */
     private Bytes sampleKey = Bytes.EMPTY;
 
-    SegmentWriter(ArchiveSettings settings, ObjectStore objects, RecordingStore source) {
+    SegmentUpload(ArchiveSettings settings, ObjectStore objects, RecordingStore source) {
         this.settings = settings;
         this.objects = objects;
         this.source = source;
