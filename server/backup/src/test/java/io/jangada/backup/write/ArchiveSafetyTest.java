@@ -1,0 +1,105 @@
+package io.jangada.backup.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.read.BackupArchive;
+import io.jangada.backup.read.RestoreGoal;
+import io.jangada.backup.store.DiskRoom;
+import io.jangada.backup.write.ArchiveRig.RigMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The rules that prevent a wrong restore after a gap, after two writers, and with a copy of a cluster. */
+final class ArchiveSafetyTest extends WithRigs {
+    @Test
+    void aTimeInAGapIsRejected() throws IOException {
+        ArchiveRig rig = rig();
+        rig.leader().kill();
+        ArchiveRig.awaitEndOfWriters();
+        awaitNextMillisecond();
+        rig.put("key", "in the gap");
+        Instant inGap = Instant.now();
+        awaitNextMillisecond();
+        RigMember next = rig.add();
+        next.installSnapshot();
+        next.start().leads = true;
+        next.awaitArchived();
+
+        assertThatThrownBy(() -> rig.restore(rig.timeline(), RestoreGoal.ofTime(inGap)))
+                .hasMessageContaining("The next one that can be restored is revision 2");
+    }
+
+    @Test
+    void retentionKeepsTheBaseIfTheChainOmitsALaterFullBackup() throws IOException {
+        ArchiveRig rig = rig();
+        RigMember follower = rig.add().start();
+        RigMember leader = rig.leader();
+        follower.kill();
+        leader.kill();
+        ArchiveRig.awaitEndOfWriters();
+        String timeline = rig.timeline().name().toString();
+        rig.put("key", "one");
+        rig.fullInterval = Duration.ofMillis(1);
+        leader.start().leads = true;
+        ArchiveRig.await(() -> rig.timeline().spans().get(0).fulls().size() > 1, () -> "a second full backup");
+        leader.kill();
+        ArchiveRig.awaitEndOfWriters();
+
+        // The follower does not see the leader's segment, as if both had written at the same time.
+        Path segment = rig.archive.resolve(
+                rig.timeline().spans().get(0).segments().get(0).path());
+        Path hidden = Files.move(segment, folder.resolve("hidden"));
+        List<ArchiveObject> fulls = ArchiveObject.fullBackups(rig.url().open(DiskRoom.ANY), timeline);
+        for (ArchiveObject full : fulls.subList(1, fulls.size())) {
+            Files.move(rig.archive.resolve(full.path()), folder.resolve(full.name()));
+        }
+        rig.put("key", "two");
+        follower.start().awaitArchived();
+        follower.kill();
+        ArchiveRig.awaitEndOfWriters();
+        Files.move(hidden, segment);
+        Files.move(
+                folder.resolve(fulls.get(1).name()),
+                rig.archive.resolve(fulls.get(1).path()));
+
+        new Retention(rig.url().open(DiskRoom.ANY), timeline)
+                .deleteBefore(Instant.now().plusSeconds(3600));
+
+        rig.assertComplete(1);
+    }
+
+    @Test
+    void aCopyWithOtherKeysDoesNotContinueTheStartOfAChain() throws IOException {
+        ArchiveRig original = rig();
+        original.put("key", "original");
+        original.leader().kill();
+        ArchiveRig.awaitEndOfWriters();
+        awaitNextMillisecond();
+
+        ArchiveRig copy = rig();
+        copy.put("key", "copy");
+        RigMember leader = copy.leader();
+        copy.put("other", "value");
+        leader.awaitArchived();
+
+        try (BackupArchive archive = copy.open()) {
+            assertThat(archive.timelines()).hasSize(2);
+            assertThat(copy.restore(archive.timelines().get(0), RestoreGoal.LATEST))
+                    .isEqualTo(original.currentHash());
+            assertThat(copy.restore(archive.timelines().get(1), RestoreGoal.LATEST))
+                    .isEqualTo(copy.currentHash());
+        }
+    }
+
+    private static void awaitNextMillisecond() {
+        long now = System.currentTimeMillis();
+        ArchiveRig.await(() -> System.currentTimeMillis() > now, () -> "the clock");
+    }
+}
