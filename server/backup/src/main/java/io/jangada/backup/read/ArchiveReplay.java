@@ -150,6 +150,11 @@ public final class ArchiveReplay implements AutoCloseable {
         return archive.reader().read(segment, unused -> {}, data -> {
             ArchivedChange change = next(segment, data);
             while (change.timeMillis() <= goal.timeMillis() && position.revision() < goal.revision()) {
+                if (change.index() > goal.index()) {
+                    // The goal is the end of another writer's segment.
+                    position = new ArchivePoint(goal.index(), position.timeMillis(), position.revision(), 0);
+                    break;
+                }
                 if (change.command().isEmpty()) {
                     position = segment.to();
                     endBatch(observer);

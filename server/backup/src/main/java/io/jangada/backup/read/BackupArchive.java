@@ -10,6 +10,8 @@ import io.jangada.backup.store.DiskRoom;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -70,26 +72,50 @@ public final class BackupArchive implements AutoCloseable {
     }
 
     /**
-     * Returns the timeline with this moment. If one cluster has replaced another, a time belongs to the one that ran.
+     * Returns the timeline with this moment. It never chooses between two clusters, because the newer one can be a
+     * trial, or empty by mistake.
      *
-     * @param cluster the id of the cluster to prefer if several timelines have the moment; 0 for none
-     * @throws ArchiveException if the choice is not clear
+     * @param cluster the id of the cluster to prefer; 0 for none
+     * @throws ArchiveException if the choice is not clear, or the moment is between two timelines of a cluster
      */
     public ArchiveTimeline timelineOf(RestoreGoal goal, long cluster) throws ArchiveException {
         List<ArchiveTimeline> usable =
                 where(timelines, timeline -> !timeline.spans().isEmpty());
-        List<ArchiveTimeline> started = where(usable, timeline -> hasStarted(timeline, goal));
+        List<ArchiveTimeline> started = where(
+                where(usable, timeline -> hasStarted(timeline, goal)),
+                timeline -> timeline.name().cluster() == cluster);
         List<ArchiveTimeline> found = goal.hasRevision()
                 ? where(started, timeline -> endOf(timeline).revision() >= goal.revision())
-                : where(started, timeline -> started.stream()
-                        .noneMatch(other ->
-                                other.name().createdMillis() > endOf(timeline).timeMillis()
-                                        && !other.equals(timeline)));
-        found = where(found, timeline -> timeline.name().cluster() == cluster);
+                : where(started, timeline -> started.stream().noneMatch(other -> follows(other, timeline)));
         if (found.size() > 1) {
             throw ambiguous(url + " has several histories, and " + goal + " does not select one", found);
         }
-        return found.get(0);
+        ArchiveTimeline only = found.get(0);
+        if (!goal.hasRevision() && goal.timeMillis() > endOf(only).timeMillis() && isContinued(only)) {
+            throw new ArchiveException("cannot restore " + goal + ": the archive has a gap after the timeline "
+                    + only.name() + ". " + ArchiveTimeline.latestRestorable(endOf(only)));
+        }
+        return only;
+    }
+
+    /** Returns the timeline with the newest moment. */
+    public ArchiveTimeline newest() {
+        return Collections.max(
+                timelines, Comparator.comparingLong(each -> endOf(each).timeMillis()));
+    }
+
+    /** Returns whether the cluster of this timeline has left it for another one. */
+    public boolean isContinued(ArchiveTimeline timeline) {
+        return timelines.stream().anyMatch(other -> follows(other, timeline));
+    }
+
+    private static boolean follows(ArchiveTimeline later, ArchiveTimeline earlier) {
+        TimelineName name = later.name();
+        return name.cluster() == earlier.name().cluster()
+                && name.origin() == earlier.name().origin()
+                && name.createdMillis()
+                        > Math.max(
+                                earlier.name().createdMillis(), endOf(earlier).timeMillis());
     }
 
     /** Returns the timelines that pass the test, or all if none does. */

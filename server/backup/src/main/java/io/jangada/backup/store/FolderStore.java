@@ -33,7 +33,7 @@ record FolderStore(Path root, DiskRoom room) implements ObjectStore {
     /** A writer that has not touched its file for this time was killed. */
     private static final Duration ABANDONED = Duration.ofHours(1);
 
-    /** The number of names that a listing keeps in memory. */
+    /** The names in the first page of a listing. Each page reads the whole folder, so the pages grow. */
     static final int PAGE = 10_000;
 
     @Override
@@ -95,26 +95,26 @@ record FolderStore(Path root, DiskRoom room) implements ObjectStore {
     @Override
     public void list(String folder, String after, Visitor visitor) throws IOException {
         Path path = root.resolve(folder);
-        NavigableSet<String> page = page(path, after);
-        while (!page.isEmpty()) {
+        NavigableSet<String> page = page(path, after, PAGE);
+        for (long size = PAGE; !page.isEmpty(); size *= 2) {
             for (String name : page) {
                 File file = path.resolve(name).toFile();
                 if (!visitor.visit(file.isDirectory() ? name + "/" : name, file.length())) {
                     return;
                 }
             }
-            page = page.size() < PAGE ? new TreeSet<>() : page(path, page.last());
+            page = page.size() < size ? new TreeSet<>() : page(path, page.last(), 2 * size);
         }
     }
 
-    private NavigableSet<String> page(Path folder, String after) throws IOException {
+    private NavigableSet<String> page(Path folder, String after, long size) throws IOException {
         NavigableSet<String> names = new TreeSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 if (name.startsWith(".") && UNFINISHED.matcher(name).matches()) {
                     deleteIfAbandoned(file.toFile());
-                } else if (name.compareTo(after) > 0 && names.add(name) && names.size() > PAGE) {
+                } else if (name.compareTo(after) > 0 && names.add(name) && names.size() > size) {
                     names.pollLast();
                 }
             }

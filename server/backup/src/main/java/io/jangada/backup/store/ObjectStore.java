@@ -21,7 +21,7 @@ public interface ObjectStore extends AutoCloseable {
     InputStream read(String name) throws IOException;
 
     /**
-     * Visits the objects and subfolders of a folder in the order of their names, in bounded memory.
+     * Visits the objects and subfolders of a folder in the order of their names, page by page.
      *
      * @param folder empty, or a name that ends with a slash. A missing folder is empty
      * @param after only greater names are visited

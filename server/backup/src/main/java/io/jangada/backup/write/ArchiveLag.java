@@ -3,12 +3,17 @@ package io.jangada.backup.write;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivedChange;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Measures by how much the archive lags this member. One thread updates it, and any thread reads the status. */
 final class ArchiveLag {
+    /** The time that a full backup may take, in addition to its interval. */
+    private static final Duration GRACE = Duration.ofHours(1);
+
     private final ArchiveSettings settings;
     private final RecordingStore source;
     private final FullBackups fulls;
@@ -18,9 +23,6 @@ final class ArchiveLag {
 
     /** The archive has all changes up to this index, which can be after its end. */
     private volatile long archived;
-
-    /** The revision of the store at the last update. */
-    private volatile long revision;
 
     /** Each change that cannot be restored was applied at this time or later. */
     private volatile long safeMillis = System.currentTimeMillis();
@@ -50,11 +52,7 @@ final class ArchiveLag {
 
     /** Returns whether this member has changes that the archive may lack. */
     boolean hasChanges() {
-        ArchiveObject newest = head;
-        // Changes in a snapshot from the leader show only in the revision.
-        return newest == null
-                || source.buffer.lastChange() > archived
-                || revision > newest.to().revision();
+        return head == null || source.buffer.lastChange() > archived;
     }
 
     private boolean hasBase() {
@@ -65,7 +63,7 @@ final class ArchiveLag {
     /** Returns whether a change cannot be restored yet. */
     boolean update() {
         long now = System.currentTimeMillis();
-        revision = source.store.revision();
+
         boolean waiting = hasChanges() || !hasBase();
         if (!waiting) {
             safeMillis = now;
@@ -95,6 +93,16 @@ final class ArchiveLag {
                 hasChanges() || !hasBase() ? Math.max(1, System.currentTimeMillis() - safeMillis) : 0,
                 settings.interval().toMillis(),
                 gaps.get(),
-                problem);
+                problem.isEmpty() && full != null && isOverdue(full)
+                        ? "the newest full backup is overdue. Check that the leader has backup-url, and see its log"
+                        : problem);
+    }
+
+    private boolean isOverdue(ArchiveObject full) {
+        return full.to()
+                .time()
+                .plus(settings.fullInterval().multipliedBy(2))
+                .plus(GRACE)
+                .isBefore(Instant.now());
     }
 }

@@ -10,7 +10,7 @@ package io.jangada.backup.write;
  */
 public record ArchiveStatus(
         long revision,
-        long newestChangeMillis,
+        long newestMomentMillis,
         long newestFullMillis,
         long lagMillis,
         long intervalMillis,

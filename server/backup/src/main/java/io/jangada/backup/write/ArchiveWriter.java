@@ -1,8 +1,9 @@
 package io.jangada.backup.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.internal.FileErrors;
 import io.jangada.backup.format.ArchiveObject;
-import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class ArchiveWriter implements AutoCloseable {
 
     private static final double FOLLOWER_PATIENCE = 1.5;
     private static final double LEADER_PATIENCE = 3;
-    private static final double IDLE_ROUND = 6;
+    private static final double IDLE_ROUND = 3;
 
     private final ArchiveSettings settings;
     private final RecordingStore source;
@@ -166,8 +167,11 @@ public final class ArchiveWriter implements AutoCloseable {
                 || hasPassed(progressNanos, FOLLOWER_PATIENCE);
         if (current != null && current.canContinue()) {
             long applied = source.lastApplied();
-            if (writes && lag.hasChanges()) {
-                wrote(current, () -> segments.writeUpTo(current, new ArchivePoint(applied, 0, 0, 0), false));
+            if (writes) {
+                wrote(current, () -> segments.writeChanges(current, applied));
+            }
+            if (facts.leads() && Objects.equals(head, current.head())) {
+                wrote(current, () -> segments.writeIdle(current, applied));
             }
             lag.measure(segments, applied);
             if (facts.leads() && !last && isFullDue() && fulls.canBegin()) {
@@ -217,7 +221,9 @@ public final class ArchiveWriter implements AutoCloseable {
         }
         // A new leader can still be applying old entries.
         member.awaitCurrent();
-        TimelineCursor target = current == null ? timelines.create(facts) : current;
+        // An end that this member could not compare can be that of a copy of the cluster.
+        boolean isKnown = current != null && (head == null || current.match() != TimelineCursor.Match.UNKNOWN);
+        TimelineCursor target = isKnown ? requireNonNull(current) : timelines.create(facts);
         fulls.begin(target.timeline, state -> wrote(target, () -> segments.start(target, state)));
         cursor = target;
         if (head == null) {

@@ -86,22 +86,29 @@ final class ChangeBuffer implements AutoCloseable {
                 }
             }
         }
-        if (files.isEmpty()) {
+        // The node applies later entries again. After the loss of a log, they can be other ones.
+        while (!files.isEmpty() && files.lastKey() > applied) {
+            Files.delete(path(files.pollLastEntry().getKey()));
+        }
+        if (!files.isEmpty()) {
+            continueNewestFile(applied);
+        }
+        if (files.isEmpty() || last != applied) {
             restart(applied);
-        } else {
-            continueNewestFile();
-            skipTo(applied);
         }
     }
 
-    private void continueNewestFile() throws IOException {
+    private void continueNewestFile(long applied) throws IOException {
         Path file = path(files.lastKey());
         last = files.lastKey();
-        lastChange = files.size() > 1 ? last : 0;
+        lastChange = last;
+        boolean reachesApplied = false;
         try (InputStream in = open(file)) {
-            for (ArchivedChange change = ArchivedChange.read(in); change != null; change = ArchivedChange.read(in)) {
+            ArchivedChange change = ArchivedChange.read(in);
+            for (; change != null && change.index() <= applied; change = ArchivedChange.read(in)) {
                 count(change);
             }
+            reachesApplied = change != null;
         } catch (IOException e) {
             LOG.debug("the end of {} is incomplete", file, e);
         }
@@ -109,19 +116,19 @@ final class ChangeBuffer implements AutoCloseable {
             channel.truncate(fileBytes);
         }
         out = new BufferedOutputStream(new FileOutputStream(file.toFile(), true), BUFFER_BYTES);
+        if (reachesApplied) {
+            endBatch(applied);
+        }
     }
 
-    /** Adds a change, unless the node applies it again after a restart. */
     synchronized void append(ArchivedChange change) {
-        if (change.index() > last) {
-            count(change);
-            try {
-                if (out != null) {
-                    change.writeTo(out);
-                }
-            } catch (IOException e) {
-                fail(e);
+        count(change);
+        try {
+            if (out != null) {
+                change.writeTo(out);
             }
+        } catch (IOException e) {
+            fail(e);
         }
     }
 
@@ -155,7 +162,7 @@ final class ChangeBuffer implements AutoCloseable {
 
     /** Continues after a state that has not come from commands. */
     synchronized void skipTo(long index) {
-        if (index > last) {
+        if (index != last) {
             restart(index);
         }
     }
@@ -163,6 +170,9 @@ final class ChangeBuffer implements AutoCloseable {
     private void restart(long index) {
         discard();
         last = index;
+        // The entries up to here are unknown, so they count as changes.
+        lastChange = index;
+        floor = 0;
         try {
             if (!closed) {
                 PrivateFiles.createFolders(folder);
@@ -239,7 +249,7 @@ final class ChangeBuffer implements AutoCloseable {
         floor = Math.max(floor, index);
     }
 
-    /** Returns the index of the newest change, or a later one; 0 if none is known. */
+    /** Returns the index of the newest change, or a later one. */
     synchronized long lastChange() {
         return lastChange;
     }

@@ -87,7 +87,12 @@ final class FullBackups {
     void refresh(String timeline) throws IOException {
         if (!isBusy()) {
             List<ArchiveObject> all = ArchiveObject.fullBackups(objects, timeline);
-            newest = all.isEmpty() ? null : all.get(all.size() - 1);
+            ArchiveObject found = all.isEmpty() ? null : all.get(all.size() - 1);
+            if (found != null && !found.equals(newest)) {
+                // An upload can succeed although its answer is lost.
+                writeProblem.text = "";
+            }
+            newest = found;
         }
     }
 

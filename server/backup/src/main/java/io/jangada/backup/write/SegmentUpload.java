@@ -47,6 +47,21 @@ final class SegmentUpload {
         return write(cursor, point, point.index(), point, true);
     }
 
+    /** Writes the changes up to an applied entry, and returns the last segment. */
+    ArchiveObject writeChanges(TimelineCursor cursor, long applied) throws IOException {
+        return writeUpTo(cursor, new ArchivePoint(applied, 0, 0, 0), false);
+    }
+
+    /**
+     * Records that the newest entries are no changes. A member that has got them in a snapshot learns only so that the
+     * archive is complete.
+     */
+    ArchiveObject writeIdle(TimelineCursor cursor, long applied) throws IOException {
+        ArchivePoint now = new ArchivePoint(applied, System.currentTimeMillis(), source.store.revision(), 0);
+        // Without a later change, the time and the revision are those of this entry.
+        return source.buffer.lastChange() <= applied ? writeUpTo(cursor, now, true) : requireNonNull(cursor.head());
+    }
+
     /**
      * Writes the changes up to an applied entry, and returns the last segment.
      *

@@ -41,7 +41,7 @@ final class TimelineChoice {
                 rejectIfStillAhead(cursor);
             }
             if (cursor.match() != TimelineCursor.Match.FOREIGN
-                    && (best == null || cursor.match().compareTo(best.match()) >= 0)) {
+                    && (best == null || cursor.rank().compareTo(best.rank()) >= 0)) {
                 best = cursor;
             }
         }

@@ -52,6 +52,14 @@ final class TimelineCursor {
         return match;
     }
 
+    /** Returns how well this member can use the timeline: as {@link #match}, unless it lacks the next changes. */
+    Match rank() {
+        return match == Match.FOREIGN
+                        || (head != null && source.buffer.covers(head.to().index()))
+                ? match
+                : Match.UNKNOWN;
+    }
+
     /** Returns whether the timeline has entries that this member has not applied. */
     boolean isAhead() {
         return ahead;
@@ -59,10 +67,7 @@ final class TimelineCursor {
 
     /** Returns whether this member can write the next segment. */
     boolean canContinue() {
-        return head != null
-                && !ahead
-                && match.compareTo(Match.PLAUSIBLE) >= 0
-                && source.buffer.covers(head.to().index());
+        return !ahead && rank().compareTo(Match.PLAUSIBLE) >= 0;
     }
 
     /** Reads the names of new segments. Notices if the newest one was deleted. */

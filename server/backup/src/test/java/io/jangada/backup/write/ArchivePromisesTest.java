@@ -7,13 +7,13 @@ import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.read.RestorePlan;
 import io.jangada.backup.read.SharedPlan;
-import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import io.jangada.kv.model.AuthRequest;
+import io.jangada.kv.model.Bytes;
+import io.jangada.kv.model.StateMarkRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,26 +65,20 @@ final class ArchivePromisesTest extends WithRigs {
         next.start().leads = true;
         next.awaitArchived();
 
-        assertThat(rig.restore(rig.timeline(), RestoreGoal.LATEST)).isEqualTo(rig.currentHash());
+        assertThat(rig.restore(rig.timelines().get(1), RestoreGoal.LATEST)).isEqualTo(rig.currentHash());
     }
 
     @Test
-    void aLeaderWithAllChangesAfterTheEndLeavesNoGap() throws IOException {
+    void anIdleFollowerFromASnapshotLearnsThatTheArchiveIsComplete() throws IOException {
         ArchiveRig rig = rig();
-        RigMember old = rig.leader();
-        rig.put("key", "archived");
-        old.awaitArchived();
-        old.kill();
-        ArchiveRig.awaitEndOfWriters();
-        RigMember next = rig.add();
-        next.installSnapshot();
-        next.start();
-        rig.put("key", "buffered");
-        rig.put("key", "buffered too");
-        next.leads = true;
-        next.awaitArchived();
+        rig.leader();
+        rig.commit(new StateMarkRequest(Bytes.EMPTY, 1));
+        RigMember added = rig.add();
+        added.installSnapshot();
 
-        assertThat(rig.restore(rig.timeline(), RestoreGoal.ofRevision(3))).isEqualTo(rig.hashAt(3));
+        added.start().awaitArchived();
+
+        rig.assertComplete(1);
     }
 
     @Test
@@ -102,20 +96,24 @@ final class ArchivePromisesTest extends WithRigs {
         leader.awaitArchived();
         rig.assertComplete(1);
 
-        ArchiveRig.await(() -> leader.status().problem().isEmpty(), () -> leader.status().toString());
+        ArchiveRig.await(
+                () -> leader.status().problem().isEmpty(), () -> leader.status().toString());
     }
 
     @Test
-    void aCopyThatWritesFirstLeavesTheTimelineOfTheOriginal() throws IOException {
+    void theOriginalStartsANewTimelineIfACopyWritesFirst() throws IOException {
         ArchiveRig original = rig();
-        original.leader();
-        ArchiveTimeline timeline = original.timeline();
+        RigMember leader = original.leader();
         ArchiveRig copy = rig();
         RigMember copied = copy.leader();
         copy.put("key", "only in the copy");
         copied.awaitArchived();
+        ArchiveRig.await(() -> original.timelines().size() == 2, () -> "a new timeline");
+        leader.awaitArchived();
 
-        assertThat(latestOf(original, timeline)).isEqualTo(original.currentHash());
+        assertThat(latestOf(copy, copy.timelines().get(0))).isEqualTo(copy.currentHash());
+        ArchiveRig.await(() -> !original.timelines().get(1).spans().isEmpty(), () -> "its full backup");
+        assertThat(latestOf(original, original.timelines().get(1))).isEqualTo(original.currentHash());
     }
 
     @Test
@@ -139,31 +137,6 @@ final class ArchivePromisesTest extends WithRigs {
     private static long latestOf(ArchiveRig rig, ArchiveTimeline timeline) throws IOException {
         try (BackupArchive archive = rig.open()) {
             return rig.restore(archive.named(timeline.name().toString()), RestoreGoal.LATEST);
-        }
-    }
-
-    /** The command may ask for the timeline, but must not choose that of the other cluster. */
-    @Test
-    void theLatestMomentOfAnIdleClusterIsNotThatOfALaterTrial() throws IOException {
-        ArchiveRig production = rig();
-        RigMember leader = production.leader();
-        production.put("key", "current");
-        leader.awaitArchived();
-        Instant idle = Instant.now();
-        ArchiveRig.await(() -> System.currentTimeMillis() > idle.toEpochMilli(), () -> "the clock");
-        ArchiveRig trial = rig();
-        trial.identity = 2;
-        trial.leader().kill();
-
-        try (BackupArchive archive = production.open()) {
-            ArchiveTimeline chosen;
-            try {
-                chosen = archive.timelineOf(RestoreGoal.LATEST, 0);
-            } catch (ArchiveException e) {
-                assertThat(e).hasMessageContaining("--timeline");
-                return;
-            }
-            assertThat(production.restore(chosen, RestoreGoal.LATEST)).isEqualTo(production.currentHash());
         }
     }
 

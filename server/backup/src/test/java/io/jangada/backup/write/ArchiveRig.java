@@ -233,9 +233,15 @@ final class ArchiveRig implements AutoCloseable {
 
     /** Returns the only timeline. */
     ArchiveTimeline timeline() {
+        List<ArchiveTimeline> all = timelines();
+        assertThat(all).hasSize(1);
+        return all.get(0);
+    }
+
+    /** Returns the timelines, the oldest first. */
+    List<ArchiveTimeline> timelines() {
         try (BackupArchive opened = open()) {
-            assertThat(opened.timelines()).hasSize(1);
-            return opened.timelines().get(0);
+            return opened.timelines();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** The rules that prevent a wrong restore after a gap, after two writers, and with a copy of a cluster. */
 final class ArchiveSafetyTest extends WithRigs {
     @Test
-    void aTimeInAGapIsRejected() throws IOException {
+    void aTimeBetweenTwoTimelinesOfAClusterIsRejected() throws IOException {
         ArchiveRig rig = rig();
         rig.leader().kill();
         ArchiveRig.awaitEndOfWriters();
@@ -32,8 +32,12 @@ final class ArchiveSafetyTest extends WithRigs {
         next.start().leads = true;
         next.awaitArchived();
 
-        assertThatThrownBy(() -> rig.restore(rig.timeline(), RestoreGoal.ofTime(inGap)))
-                .hasMessageContaining("The next one that can be restored is revision 2");
+        try (BackupArchive archive = rig.open()) {
+            assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.ofTime(inGap), 0))
+                    .hasMessageContainingAll("has a gap after", "can be restored is revision 1");
+            assertThat(rig.restore(archive.timelineOf(RestoreGoal.LATEST, 0), RestoreGoal.LATEST))
+                    .isEqualTo(rig.currentHash());
+        }
     }
 
     @Test

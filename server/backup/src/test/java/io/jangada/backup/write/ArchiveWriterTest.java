@@ -167,6 +167,8 @@ final class ArchiveWriterTest extends WithRigs {
         leader.awaitArchived();
         leader.objects.away = true;
         ArchiveRig.await(() -> leader.objects.refusals.get() > 0, () -> "the outage");
+        Instant inGap = rig.timeline().spans().get(0).last().time().plusMillis(1);
+        ArchiveRig.await(() -> Instant.now().isAfter(inGap.plusMillis(1)), () -> "the clock");
         for (int i = 0; i < 50; i++) {
             rig.put("large", "x".repeat(100_000));
             rig.commit(new CompactRequest(rig.revision(), false));
@@ -178,23 +180,11 @@ final class ArchiveWriterTest extends WithRigs {
         rig.assertComplete(2);
         assertThat(leader.status().gaps()).isOne();
         assertThat(rig.restore(rig.timeline(), RestoreGoal.ofRevision(2))).isEqualTo(rig.hashAt(2));
-        assertThatThrownBy(() -> rig.restore(rig.timeline(), RestoreGoal.ofRevision(3)))
-                .hasMessageContaining("can be restored is revision 2:")
-                .hasMessageContaining("The next one that can be restored is revision 52");
-    }
-
-    @Test
-    void aLeaderFromASnapshotStartsANewChainIfNoMemberHasTheChanges() throws IOException {
-        ArchiveRig rig = rig();
-        rig.leader().kill();
-        ArchiveRig.awaitEndOfWriters();
-        rig.commitRandom(random, 20);
-        RigMember next = rig.add();
-        next.installSnapshot();
-        next.start().leads = true;
-        next.awaitArchived();
-
-        rig.assertComplete(2);
+        for (RestoreGoal lost : List.of(RestoreGoal.ofRevision(3), RestoreGoal.ofTime(inGap))) {
+            assertThatThrownBy(() -> rig.restore(rig.timeline(), lost))
+                    .hasMessageContaining("can be restored is revision 2:")
+                    .hasMessageContaining("The next one that can be restored is revision 52");
+        }
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,8 +33,9 @@ final class TimelinesTest extends WithRigs {
         try (BackupArchive archive = first.open()) {
             RestoreGoal earlier = RestoreGoal.ofTime(between);
             assertThat(first.restore(archive.timelineOf(earlier, 0), earlier)).isEqualTo(first.currentHash());
-            assertThat(first.restore(archive.timelineOf(RestoreGoal.LATEST, 0), RestoreGoal.LATEST))
-                    .isEqualTo(second.currentHash());
+            assertThat(first.restore(archive.newest(), RestoreGoal.LATEST)).isEqualTo(second.currentHash());
+            // The newer cluster can be a trial, or empty by mistake.
+            assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.LATEST, 0)).hasMessageContaining("--timeline");
             assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.ofRevision(2), 0))
                     .hasMessageContaining("use --timeline with one of: "
                             + archive.timelines().get(0).name());
@@ -57,7 +57,7 @@ final class TimelinesTest extends WithRigs {
         leader.awaitArchived();
         copied.leads = true;
         copied.objects.away = false;
-        ArchiveRig.await(() -> timelines(copy) == 2, () -> "a new timeline");
+        ArchiveRig.await(() -> copy.timelines().size() == 2, () -> "a new timeline");
         copied.awaitArchived();
 
         leader.kill();
@@ -88,14 +88,6 @@ final class TimelinesTest extends WithRigs {
         follower.awaitArchived();
 
         assertTimelines(before, after);
-    }
-
-    private static int timelines(ArchiveRig rig) {
-        try (BackupArchive archive = rig.open()) {
-            return archive.timelines().size();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static void assertTimelines(ArchiveRig... clusters) throws IOException {

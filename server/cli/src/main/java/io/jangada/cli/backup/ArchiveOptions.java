@@ -52,10 +52,17 @@ public final class ArchiveOptions {
     /** Returns the named timeline, or else the one with this moment. Says which it is if there are several. */
     public ArchiveTimeline select(BackupArchive archive, RestoreGoal goal, long cluster, ReplayReport report)
             throws IOException {
-        if (timeline != null) {
-            return archive.named(timeline);
-        }
-        ArchiveTimeline found = archive.timelineOf(goal, cluster);
+        return timeline != null
+                ? archive.named(timeline)
+                : announce(archive, archive.timelineOf(goal, cluster), report);
+    }
+
+    /** Returns the named timeline, or else the one with the newest moment. */
+    public ArchiveTimeline selectNewest(BackupArchive archive, ReplayReport report) throws IOException {
+        return timeline != null ? archive.named(timeline) : announce(archive, archive.newest(), report);
+    }
+
+    private static ArchiveTimeline announce(BackupArchive archive, ArchiveTimeline found, ReplayReport report) {
         if (archive.timelines().size() > 1) {
             report.warn("the archive has " + archive.timelines().size() + " timelines, and this command uses "
                     + found.name() + ". 'jangada backup list' shows them, and --timeline selects another one");

@@ -46,14 +46,15 @@ public final class BackupListCommand implements Callable<Integer> {
             List<ArchiveTimeline> shown = options.timelineName().isEmpty()
                     ? archive.timelines()
                     : List.of(archive.named(options.timelineName()));
-            shown.forEach(timeline -> print(timeline, spec.commandLine().getOut()));
+            shown.forEach(timeline -> print(
+                    timeline, archive.isContinued(timeline), spec.commandLine().getOut()));
             return shown.stream().allMatch(timeline -> timeline.damage().isEmpty()) ? ExitCode.OK : ExitCode.FAILED;
         } catch (IOException e) {
             throw ArchiveSession.failure(e);
         }
     }
 
-    private static void print(ArchiveTimeline timeline, PrintWriter out) {
+    private static void print(ArchiveTimeline timeline, boolean isContinued, PrintWriter out) {
         out.println("Timeline " + timeline.name() + ":");
         TextTable table = new TextTable("", "from", "to", "revisions", "full backups", "size", "encrypted");
         ArchivePoint before = null;
@@ -71,6 +72,9 @@ public final class BackupListCommand implements Callable<Integer> {
                     Integer.toString(span.fulls().size()),
                     StatusTable.size(timeline.bytesOf(span)),
                     plain == 0 ? "yes" : plain == span.objects().count() ? "no" : "partly");
+        }
+        if (isContinued && before != null) {
+            table.row("GAP", before.time().toString(), "the next timeline", "-", "-", "-", "-");
         }
         table.lines().forEach(out::println);
         timeline.damage().forEach(problem -> out.println("  Damage: " + problem + "."));

@@ -3,7 +3,6 @@ package io.jangada.cli.backup;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.read.ArchiveCheck;
 import io.jangada.backup.read.ArchiveTimeline;
-import io.jangada.backup.read.RestoreGoal;
 import io.jangada.cli.output.ProgressLines;
 import io.jangada.server.command.ExitCode;
 import io.jangada.server.command.VersionText;
@@ -46,7 +45,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         ProgressLines progress = new ProgressLines(spec.commandLine().getErr());
         return session.run(url, (archive, options, folder) -> {
-            ArchiveTimeline timeline = options.select(archive, RestoreGoal.LATEST, 0, progress);
+            ArchiveTimeline timeline = options.selectNewest(archive, progress);
             progress.warn(timeline.notes());
             ArchiveCheck.Result result = ArchiveCheck.run(archive, timeline, folder, progress, newestOnly);
             result.problems().forEach(problem -> out.println("Damage: " + problem + "."));

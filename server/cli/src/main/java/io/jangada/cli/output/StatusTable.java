@@ -137,7 +137,7 @@ public final class StatusTable {
                 ? "the archive is slow, or this member does not see the same one as the leader"
                 : archive.getProblem();
         return (archive.getLagMillis() == 0 ? "up to date" : "lag " + (archive.getLagMillis() + 999) / 1000 + " s")
-                + ", revision " + archive.getRevision() + ", newest change " + time(archive.getNewestChangeMillis())
+                + ", revision " + archive.getRevision() + ", newest moment " + time(archive.getNewestMomentMillis())
                 + ", full backup " + time(archive.getNewestFullMillis())
                 + (problem.isEmpty() ? "" : "; " + SafeText.escape(problem));
     }

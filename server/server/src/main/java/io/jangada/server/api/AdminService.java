@@ -119,7 +119,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private static Archive describe(ArchiveStatus archive) {
         return Archive.newBuilder()
                 .setRevision(archive.revision())
-                .setNewestChangeMillis(archive.newestChangeMillis())
+                .setNewestMomentMillis(archive.newestMomentMillis())
                 .setNewestFullMillis(archive.newestFullMillis())
                 .setLagMillis(archive.lagMillis())
                 .setLate(archive.isLate())

@@ -89,9 +89,9 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 "Age of the oldest change that the archive cannot restore yet; 0 if there is none",
                 archive.lagMillis() / 1e3);
         text.gauge(
-                "jangada_backup_newest_change_seconds",
-                "Time of the newest archived change, in seconds since 1970; 0 if it is unknown",
-                archive.newestChangeMillis() / 1000);
+                "jangada_backup_newest_moment_seconds",
+                "Time of the newest moment in the archive, in seconds since 1970; 0 if it is unknown",
+                archive.newestMomentMillis() / 1000);
         text.gauge(
                 "jangada_backup_newest_full_seconds",
                 "Time of the newest full backup, in seconds since 1970; 0 if it is unknown",

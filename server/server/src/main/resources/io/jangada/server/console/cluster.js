@@ -46,7 +46,7 @@ function archive() {
   const time = millis => Number(millis ?? 0) === 0 ? 'none' : dayAndTime(Number(millis));
   const lag = Math.ceil(Number(state.lag_millis ?? 0) / 1000);
   return h(state.late || state.problem ? 'p.problem' : 'p.good', {id: 'archive'},
-    `Continuous backup: revision ${count(state.revision ?? 0)}, newest change ${time(state.newest_change_millis)}, `,
+    `Continuous backup: revision ${count(state.revision ?? 0)}, newest moment ${time(state.newest_moment_millis)}, `,
     `full backup ${time(state.newest_full_millis)}, ${lag === 0 ? 'up to date' : `lag ${count(lag)} s`}. `,
     state.problem ?? '');
 }
