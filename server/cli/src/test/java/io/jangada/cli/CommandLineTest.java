@@ -199,7 +199,8 @@ class CommandLineTest {
                     .containsPattern(
                             "Member n3 \\([0-9a-f]+\\) has been added; it votes when it has caught up. Start it with")
                     .contains("  jangada server --name n3 --initial-cluster-state existing", "n3=" + thirdUrl)
-                    .contains("n1=" + cluster.peerUrl(0), "--listen-peer-urls " + thirdUrl);
+                    .contains("n1=" + cluster.peerUrl(0), "--listen-peer-urls " + thirdUrl)
+                    .containsPattern("existing \\\\\\R    --initial-cluster ");
             succeeds("member", "list", endpoints);
             assertThat(out.toString())
                     .containsPattern("n1 +leader +" + cluster.peerUrl(0) + " +http://" + cluster.endpoint(0) + "\\R")
