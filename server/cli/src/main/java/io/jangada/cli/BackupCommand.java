@@ -17,6 +17,7 @@ import io.jangada.cli.backup.KeyRecovery;
 import io.jangada.cli.backup.MomentOptions;
 import io.jangada.cli.client.ClusterClient;
 import io.jangada.cli.output.ProgressLines;
+import io.jangada.cli.output.UsageTable;
 import io.jangada.etcd.rpc.RangeRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
@@ -56,6 +57,10 @@ final class BackupCommand extends CommandGroup {
                 .addSubcommand("verify", new BackupVerifyCommand())
                 .addSubcommand("history", new History())
                 .addSubcommand("recover", new Recover());
+    }
+
+    private static String textOf(Bytes key) {
+        return UsageTable.textOf(ByteString.copyFrom(key.array()));
     }
 
     /** {@code jangada backup history}. */
@@ -123,11 +128,11 @@ final class BackupCommand extends CommandGroup {
             String change = line.event().deletion()
                     ? cause.endsLease() ? "deleted with its lease" : "deleted"
                     : (kv.version() == 1 ? "created, " : "changed, ")
-                            + kv.value().length() + " bytes";
+                            + kv.value().length() + " B";
             spec.commandLine()
                     .getOut()
-                    .println(cause.time() + "  revision " + kv.modRevision() + "  " + SafeText.escape(kv.key()) + "  "
-                            + change + (cause.user().isEmpty() ? "" : "  by " + SafeText.escape(cause.user())));
+                    .println(cause.time() + "  revision " + kv.modRevision() + "  " + textOf(kv.key()) + "  " + change
+                            + (cause.user().isEmpty() ? "" : "  by " + SafeText.escape(cause.user())));
         }
     }
 
@@ -209,7 +214,7 @@ final class BackupCommand extends CommandGroup {
         private List<KeyRecovery.Difference> show(List<KeyRecovery.Difference> all, ArchivePoint earlier) {
             Map<KeyRecovery.Action, Integer> counts = new TreeMap<>();
             for (KeyRecovery.Difference difference : all) {
-                out().println(difference.action().text() + "  " + SafeText.escape(difference.key()));
+                out().println(difference.action().text() + "  " + textOf(difference.key()));
                 counts.merge(difference.action(), 1, Integer::sum);
             }
             String summary = counts.entrySet().stream()
@@ -234,7 +239,7 @@ final class BackupCommand extends CommandGroup {
             try {
                 recovery.apply(
                         writes,
-                        changed -> out().println("not written (changed meanwhile)  " + SafeText.escape(changed.key())),
+                        changed -> out().println("not written (changed meanwhile)  " + textOf(changed.key())),
                         progress);
             } finally {
                 out().println("Wrote " + recovery.written() + " of " + writes.size() + " keys."

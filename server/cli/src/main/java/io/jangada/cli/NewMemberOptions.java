@@ -76,13 +76,17 @@ final class NewMemberOptions {
             flags.add("--cert-file " + files + ".crt --key-file " + files + ".key"
                     + (clientCertificates ? " --trusted-ca-file certs/ca.crt --client-cert-auth true" : ""));
         }
-        List<String> lines = new ArrayList<>(List.of("Member " + name + " (" + Long.toHexString(response.getId()) + ") has been added; " + role
-                        + ". Start it with", ""));
+        List<String> lines = new ArrayList<>(List.of(
+                "Member " + name + " (" + Long.toHexString(response.getId()) + ") has been added; " + role
+                        + ". Start it with",
+                ""));
         // The output escapes a line end inside a line.
         for (int i = 0; i < flags.size(); i++) {
             lines.add((i == 0 ? "" : "    ") + flags.get(i) + (i < flags.size() - 1 ? " \\" : ""));
         }
-        lines.addAll(List.of("", "Add --data-dir with an empty folder, and the other settings that all members share."
+        lines.addAll(List.of(
+                "",
+                "Add --data-dir with an empty folder, and the other settings that all members share."
                         + (peer.secure() || client.secure() ? " Check the paths of the certificates." : "")));
         return lines;
     }

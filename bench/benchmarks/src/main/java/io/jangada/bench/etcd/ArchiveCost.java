@@ -29,7 +29,7 @@ public record ArchiveCost(ServerProgram server, LargeStore.Size size, Duration w
         String url = "file:" + folder.resolve("archive").toAbsolutePath();
         List<String> command = new ArrayList<>(server.command(ServerProgram.QUOTA_BYTES));
         if (archived) {
-            command.add(1, "JANGADA_BACKUP_URL=" + url);
+            command.add("--backup-url=" + url);
         }
         try {
             List<@Nullable Object> row = new ArrayList<>(List.of(archived ? "on" : "off"));

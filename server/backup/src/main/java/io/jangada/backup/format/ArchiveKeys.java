@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -72,7 +73,11 @@ public final class ArchiveKeys {
                 }
                 keys.addAll(found);
             } catch (IOException e) {
-                throw new ArchiveException(FileErrors.explained("cannot read the key " + file + " (--identity)", e));
+                String problem = "cannot read the key " + file + " (--identity)";
+                throw new ArchiveException(
+                        e instanceof NoSuchFileException
+                                ? problem + ": there is no such file. Correct the path"
+                                : FileErrors.explained(problem, e));
             } catch (GeneralSecurityException | RuntimeException e) {
                 throw new ArchiveException("the file " + file + " (--identity) has no valid secret key"
                         + " (AGE-SECRET-KEY-1…). Name the file that age-keygen has written");

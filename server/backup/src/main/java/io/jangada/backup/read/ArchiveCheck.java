@@ -61,10 +61,7 @@ public final class ArchiveCheck implements AutoCloseable {
             for (ArchiveSpan span : spans) {
                 check.check(span);
             }
-            ArchivePoint end = timeline.end();
-            boolean complete = end != null
-                    && !spans.isEmpty()
-                    && spans.get(spans.size() - 1).last().index() >= end.index();
+            boolean complete = timeline.isComplete();
             check.problems.addAll(0, newestOnly && complete ? List.of() : timeline.damage());
             if (!complete) {
                 check.problems.add("the newest changes have no full backup");

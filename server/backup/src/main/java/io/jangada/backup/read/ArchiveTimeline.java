@@ -153,6 +153,13 @@ public final class ArchiveTimeline {
         return span.objects().mapToLong(this::bytesOf).sum();
     }
 
+    /** Returns whether the newest point can be restored. */
+    public boolean isComplete() {
+        return !spans.isEmpty()
+                && spans.get(spans.size() - 1).last().index()
+                        >= requireNonNull(end).index();
+    }
+
     /** Returns the newest point, whether or not it can be restored; null if the timeline is empty. */
     public @Nullable ArchivePoint end() {
         return end;
@@ -179,14 +186,15 @@ public final class ArchiveTimeline {
                 return span;
             }
         }
-        boolean endsThere = before != null
-                && after == null
-                && before.last().index() >= requireNonNull(end).index();
+        boolean endsThere = after == null && isComplete();
         if (before != null && !goal.hasRevision() && (endsThere || goal.isReachedAt(before.last()))) {
             return before;
         }
         List<String> sentences = new ArrayList<>(List.of("cannot restore " + goal + " from the timeline " + name));
         damage.forEach(problem -> sentences.add("In it, " + problem));
+        if (damage.isEmpty() && before != null && !endsThere) {
+            sentences.add(after == null ? "After a gap, it has no full backup yet" : "That moment is in a gap");
+        }
         if (before == null && after == null) {
             sentences.add("It has no full backup yet. Check 'jangada status'");
         }

@@ -88,7 +88,7 @@ public final class BackupArchive implements AutoCloseable {
                 ? where(started, timeline -> endOf(timeline).revision() >= goal.revision())
                 : where(started, timeline -> started.stream().noneMatch(other -> follows(other, timeline)));
         if (found.size() > 1) {
-            throw ambiguous(url + " has several histories, and " + goal + " does not select one", found);
+            throw ambiguous(url + " has several timelines, and " + goal + " does not select one", found);
         }
         ArchiveTimeline only = found.get(0);
         if (!goal.hasRevision() && goal.timeMillis() > endOf(only).timeMillis() && isContinued(only)) {

@@ -15,9 +15,12 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -45,6 +48,7 @@ record FolderStore(Path root, DiskRoom room) implements ObjectStore {
             boolean created;
             try {
                 write(part, content);
+                keepOwner(part);
                 created = rename(part, target);
             } finally {
                 Files.deleteIfExists(part);
@@ -64,6 +68,26 @@ record FolderStore(Path root, DiskRoom room) implements ObjectStore {
             in.transferTo(out);
             out.flush();
             file.force(true);
+        }
+    }
+
+    /** Gives a file of root and its folders to the owner of the archive, who could not use them otherwise. */
+    private void keepOwner(Path file) throws IOException {
+        if (System.getProperty("user.name").equals("root")) {
+            UserPrincipal owner = Files.getOwner(root);
+            for (Path path = file; path != null && !path.equals(root); path = path.getParent()) {
+                // The owner must not be able to get another file through a link.
+                FileOwnerAttributeView view =
+                        Files.getFileAttributeView(path, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+                if (!view.getOwner().equals(owner) && view.getOwner().getName().equals("root")) {
+                    try {
+                        view.setOwner(owner);
+                    } catch (FileSystemException e) {
+                        // Root in a container can lack this right.
+                        return;
+                    }
+                }
+            }
         }
     }
 

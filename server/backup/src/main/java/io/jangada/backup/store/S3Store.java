@@ -38,7 +38,7 @@ final class S3Store implements ObjectStore {
 
     private static final int MAX_PARTS = 10_000;
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(15);
+    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
     private static final Duration ATTEMPT_LIMIT = Duration.ofMinutes(2);
     private static final int CONFLICT_ATTEMPTS = 3;
     private static final int CONFLICT = 409;

@@ -122,7 +122,7 @@ public final class ArchiveWriter implements AutoCloseable {
                 roundNanos = System.nanoTime();
                 round(facts, last);
                 if (!problem.isEmpty()) {
-                    LOG.info("the archive {} works again", settings.url());
+                    LOG.info("the archive {} answers again", settings.url());
                     problem = "";
                 }
             }
@@ -229,7 +229,9 @@ public final class ArchiveWriter implements AutoCloseable {
         if (head == null) {
             LOG.info("the archive {} has the new timeline {}", settings.url(), target.timeline);
         } else {
-            LOG.warn("the archive has a gap after {}: no member has kept the next changes", head.to());
+            LOG.warn(
+                    "the archive has a gap after {}: no member has the next changes, or the cluster was recovered",
+                    head.to());
         }
     }
 

@@ -65,6 +65,7 @@ final class ChangeBuffer implements AutoCloseable {
     private long floor;
 
     private long retryNanos = System.nanoTime();
+    private boolean drops;
     private boolean closed;
 
     /** Receives changes, and returns whether the reading continues. */
@@ -205,6 +206,14 @@ final class ChangeBuffer implements AutoCloseable {
     /** Deletes the oldest changes if the buffer exceeds its limit, or if the disk is nearly full. */
     synchronized void shrink() {
         for (int i = 0; i < MAX_DELETIONS && files.size() > 2 && (bytes() > limitBytes || !room.isLeft()); i++) {
+            if (!drops) {
+                drops = true;
+                LOG.warn(
+                        "dropping changes that wait for the archive, because {}",
+                        room.isLeft()
+                                ? "they exceed backup-buffer-bytes"
+                                : "the disk of " + folder + " is nearly full");
+            }
             deleteOldest();
         }
     }
@@ -224,6 +233,7 @@ final class ChangeBuffer implements AutoCloseable {
             synchronized (this) {
                 deleted = files.headMap(index, true).size() > 1;
                 if (deleted) {
+                    drops = false;
                     deleteOldest();
                 }
             }

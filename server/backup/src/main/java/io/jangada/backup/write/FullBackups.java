@@ -92,6 +92,12 @@ final class FullBackups {
                 // An upload can succeed although its answer is lost.
                 writeProblem.text = "";
             }
+            ArchiveObject known = newest;
+            if (known != null
+                    && known.timeline().equals(timeline)
+                    && (found == null || found.name().compareTo(known.name()) < 0)) {
+                LOG.warn("the newest full backup has disappeared from the archive: {}", known.path());
+            }
             newest = found;
         }
     }

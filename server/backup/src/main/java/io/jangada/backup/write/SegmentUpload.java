@@ -9,6 +9,7 @@ import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.format.ObjectWriter;
 import io.jangada.backup.format.RecordedHashes;
 import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.DiskRoom;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectStore;
 import io.jangada.kv.StoreHashes;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the buffered changes to the archive. Not thread-safe. */
 final class SegmentUpload {
+    /** The temporary file of a segment fits into the margin above the disk reserve. */
     private static final long SEGMENT_BYTES = 16 << 20;
 
     private final ArchiveSettings settings;
@@ -92,7 +94,7 @@ final class SegmentUpload {
         try (FileChannel file = PrivateFiles.temporary(settings.folder())) {
             ArchivePoint to;
             try (DataOutputStream out =
-                    ObjectWriter.begin(settings.room().limit(file), settings.keys(), cursor.timeline, kind, from)) {
+                    ObjectWriter.begin(DiskRoom.ANY.limit(file), settings.keys(), cursor.timeline, kind, from)) {
                 Copy copy = new Copy(out, from, new PointIds(cursor.secret, from.id()));
                 source.buffer.read(from.index(), end.index(), copy);
                 to = from.equals(end) ? from : copy.end(exactly && copy.bytes < SEGMENT_BYTES ? end : copy.last);

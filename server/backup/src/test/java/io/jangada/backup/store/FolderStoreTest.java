@@ -2,6 +2,7 @@ package io.jangada.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +56,18 @@ final class FolderStoreTest {
         assertThatThrownBy(() -> store.create("a", ObjectContent.of(new byte[1])))
                 .hasMessageContaining("has no room");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void rootWritesAsTheOwnerOfTheArchive() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
+        Files.setAttribute(folder, "unix:uid", 4711);
+
+        new FolderStore(folder, DiskRoom.ANY).create("a/b/c", ObjectContent.of(new byte[1]));
+
+        for (String name : List.of("a", "a/b", "a/b/c")) {
+            assertThat(Files.getAttribute(folder.resolve(name), "unix:uid")).isEqualTo(4711);
+        }
     }
 
     @Test

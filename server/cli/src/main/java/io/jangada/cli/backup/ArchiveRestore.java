@@ -90,8 +90,9 @@ public final class ArchiveRestore {
         try {
             SharedPlan.Agreed agreed = shared.agree(planner);
             if (agreed.chosenAt() != null) {
-                report.warn("using the moment that this restore has chosen at its first attempt, at "
-                        + agreed.chosenAt() + ". To choose again, use another --initial-cluster-token for all members");
+                report.warn("the moment was chosen at " + agreed.chosenAt()
+                        + ", by the first restore with these options, so"
+                        + " that all members get the same state. For a new choice, change --initial-cluster-token");
             }
             return agreed.plan();
         } catch (SharedPlan.NotStoredException e) {

@@ -73,8 +73,15 @@ public final class BackupListCommand implements Callable<Integer> {
                     StatusTable.size(timeline.bytesOf(span)),
                     plain == 0 ? "yes" : plain == span.objects().count() ? "no" : "partly");
         }
-        if (isContinued && before != null) {
-            table.row("GAP", before.time().toString(), "the next timeline", "-", "-", "-", "-");
+        if (before != null && (isContinued || !timeline.isComplete())) {
+            table.row(
+                    "GAP",
+                    before.time().toString(),
+                    isContinued ? "the next timeline" : "the next full backup",
+                    "-",
+                    "-",
+                    "-",
+                    "-");
         }
         table.lines().forEach(out::println);
         timeline.damage().forEach(problem -> out.println("  Damage: " + problem + "."));

@@ -2,6 +2,7 @@ package io.jangada.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.jangada.backup.read.ReplayReport;
+import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.ClusterClient;
 import io.jangada.etcd.rpc.Compare;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
@@ -176,7 +177,15 @@ public final class KeyRecovery {
         if (batch.isEmpty()) {
             return;
         }
-        TxnResponse response = cluster.txn(all.build());
+        TxnResponse response;
+        try {
+            response = cluster.txn(all.build());
+        } catch (ClientException e) {
+            throw new ClientException(
+                    e.kind(),
+                    "Cannot write the keys from " + batch.get(0).key() + " to "
+                            + batch.get(batch.size() - 1).key() + ": " + e.getMessage());
+        }
         for (int i = 0; i < batch.size(); i++) {
             if (response.getResponses(i).getResponseTxn().getSucceeded()) {
                 written++;

@@ -133,13 +133,15 @@ public final class StatusTable {
     }
 
     private static String describe(Archive archive) {
+        String lag = archive.getLagMillis() == 0 ? "up to date" : "lag " + (archive.getLagMillis() + 999) / 1000 + " s";
+        String content = archive.getNewestMomentMillis() == 0
+                ? "content not known yet"
+                : "revision " + archive.getRevision() + ", newest moment " + time(archive.getNewestMomentMillis())
+                        + ", full backup " + time(archive.getNewestFullMillis());
         String problem = archive.getProblem().isEmpty() && archive.getLate()
-                ? "the archive is slow, or this member does not see the same one as the leader"
+                ? "the store is slow or does not answer, or the members do not share it"
                 : archive.getProblem();
-        return (archive.getLagMillis() == 0 ? "up to date" : "lag " + (archive.getLagMillis() + 999) / 1000 + " s")
-                + ", revision " + archive.getRevision() + ", newest moment " + time(archive.getNewestMomentMillis())
-                + ", full backup " + time(archive.getNewestFullMillis())
-                + (problem.isEmpty() ? "" : "; " + SafeText.escape(problem));
+        return lag + ", " + content + (problem.isEmpty() ? "" : "; " + SafeText.escape(problem));
     }
 
     private static String time(long millis) {

@@ -84,7 +84,7 @@ final class ArchiveCommandsTest {
             assertThat(succeed("backup", "list", url())).contains("1 to 12");
             assertThat(succeed("backup", "history", url(), "/a/", "--prefix"))
                     .containsSubsequence(
-                            "revision 2  /a/1  created, 3 bytes",
+                            "revision 2  /a/1  created, 3 B",
                             "revision 8  /a/lock  deleted with its lease",
                             "revision 9  /a/2  deleted",
                             "revision 10  /a/3  changed")

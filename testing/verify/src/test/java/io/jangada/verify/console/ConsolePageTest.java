@@ -64,7 +64,8 @@ class ConsolePageTest {
         Path browser = BrowserTab.program();
         String options = "-XX:TieredStopAtLevel=1 -Djangada.password.rounds=5000" + (KEYS > 100_000 ? " -Xmx1g" : "");
         try (ChildProcess dev = ChildProcess.start(
-                        StartScript.command("dev", "--base-port", Integer.toString(port), "--election-timeout", "2000"),
+                        StartScript.command(
+                                "dev", "--base-port", Integer.toString(port), "--election-timeout", "2000", "--backup"),
                         folder,
                         Map.of("JAVA_HOME", System.getProperty("java.home"), "JANGADA_JAVA_OPTS", options),
                         folder.resolve("dev.log"));
@@ -73,6 +74,7 @@ class ConsolePageTest {
             fill();
             tab.open(dev.log().replaceFirst("(?s).*Console: (\\S+).*", "$1"));
             tab.awaitText(".figures", "3 of 3");
+            tab.awaitText("#archive", "up to date");
             tabReachesEachControl(tab);
             browses(tab);
             keysStayText(tab);

@@ -77,7 +77,7 @@ final class KubeadmMember implements AutoCloseable {
 
     /** Turns on continuous backups for the next start. */
     void archiveTo(String url) {
-        environment.put("JANGADA_BACKUP_URL", url);
+        environment.put("ETCD_BACKUP_URL", url);
     }
 
     /** Returns the flags with which a client connects to this member. */
