@@ -23,7 +23,7 @@ record ArchiveConfig(ConfigReader reader) {
     ArchiveSettings read(Path dataDir, long reserveBytes) {
         if (!reader.given(Setting.BACKUP_URL)) {
             for (Setting setting : DETAILS) {
-                if (reader.given(setting)) {
+                if (!reader.text(setting).equals(setting.defaultText())) {
                     throw new ConfigException(reader.placeOf(setting) + ": " + setting.key()
                             + " has no effect without backup-url. Set that too, or remove this setting");
                 }
