@@ -204,7 +204,7 @@ final class ArchiveRig implements AutoCloseable {
     void commitRandom(Random random, int count) {
         for (int i = 0; i < count; i++) {
             String key = "key" + random.nextInt(20);
-            long lease = 1 + random.nextInt(3);
+            long lease = 1L + random.nextInt(3);
             if (random.nextInt(10) == 0) {
                 log.add(new byte[0]);
             }
