@@ -33,7 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PrometheusTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> FLAGS = List.of(
-            "--quota-backend-bytes=8000000", "--slow-request=300", "--log-format=json", "--election-timeout=2000");
+            "--quota-backend-bytes=8000000",
+            "--slow-request=300",
+            "--log-format=json",
+            "--election-timeout=2000",
+            "--backup-url=file:archive");
 
     private final Path folder;
 
