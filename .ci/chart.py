@@ -311,8 +311,8 @@ def start_from_backup(kubelet, client, backup):
         until(f"{goal} pod 0 does not restore again", is_whole)
         assert "bmV3" in client.keys() and "restored revision" not in log.read_text()[known:]
 
-    # The pods are processes of this machine, so they share the folder.
-    url, key = f"file:{work}/archive", work / "age.key"
+    # The pods share the parent of their working folders. An absolute path could be mapped to their own /tmp.
+    url, key = "file:../archive", work / "age.key"
     run("age-keygen", "-o", key)
     for name, data in (("store-key", {"identity": key.read_text()}), ("store-archive", {"JANGADA_BACKUP_INTERVAL": "1s"})):
         api("POST", "/api/v1/namespaces/default/secrets", {"metadata": {"name": name}, "stringData": data})
@@ -323,7 +323,7 @@ def start_from_backup(kubelet, client, backup):
     kubelet.down.clear()
     until("three pods start with an archive", is_whole)
     revision = client.call("kv/put", key="bGFzdA==")["header"]["revision"]
-    listing = [installation / "bin/jangada", "backup", "list", url]
+    listing = [installation / "bin/jangada", "backup", "list", f"file:{work}/archive"]
     until("the archive has the last write",
           lambda: f" to {revision} " in subprocess.run(listing, capture_output=True, text=True).stdout)
     erase(0, 1, 2)
