@@ -6,6 +6,8 @@ module io.jangada.core {
 
     exports io.jangada.core;
     exports io.jangada.core.config;
+    exports io.jangada.core.membership to
+            io.jangada.node;
     exports io.jangada.core.message;
     exports io.jangada.core.model;
     exports io.jangada.core.quorum to

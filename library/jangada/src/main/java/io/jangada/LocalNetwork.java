@@ -1,5 +1,7 @@
 package io.jangada;
 
+import io.jangada.core.model.PeerFeature;
+import java.util.Set;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
@@ -46,8 +48,8 @@ public final class LocalNetwork {
                 for (Connection other : connections.values()) {
                     MessageReceiver peer = other.receivers.get(group);
                     if (other != this && peer != null) {
-                        receiver.peerConnected(other.self, other.incarnation, true);
-                        peer.peerConnected(self, incarnation, true);
+                        receiver.peerConnected(other.self, other.incarnation, Set.of(PeerFeature.values()));
+                        peer.peerConnected(self, incarnation, Set.of(PeerFeature.values()));
                     }
                 }
             }

@@ -1,5 +1,8 @@
 package io.jangada.core.message;
 
+import java.util.Arrays;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.ChangeRefusal;
@@ -23,12 +26,14 @@ public final class ExtensionCodec {
     private static final long TRANSFER_ID = -3;
     private static final long HEARTBEAT_ID = 0;
     private static final long MOVED_ID = -1;
+    private static final long HISTORY_ID = -3;
 
     /** The {@code readIndex} that stands for {@link Finding#REJECTED}. */
     private static final long REJECTION = 1;
 
     private static final int HEARTBEAT_HEADER_BYTES = 17;
     private static final int ROW_BYTES = 33;
+    private static final int HISTORY_HEADER_BYTES = 17;
 
     private ExtensionCodec() {}
 
@@ -55,6 +60,8 @@ public final class ExtensionCodec {
             return new ReadIndexResponse(report.from(), report.to(), NO_TERM, FOUNDING_ID, exists, readIndex);
         } else if (message instanceof HostHeartbeat heartbeat) {
             return new ForwardRequest(heartbeat.from(), heartbeat.to(), NO_TERM, HEARTBEAT_ID, bytesOf(heartbeat));
+        } else if (message instanceof HistoryNotice notice) {
+            return new ForwardRequest(notice.from(), notice.to(), NO_TERM, HISTORY_ID, bytesOf(notice));
         } else if (message instanceof MovedNotice notice) {
             return new ForwardRequest(
                     notice.from(), notice.to(), NO_TERM, MOVED_ID, MembershipCodec.encode(notice.members()));
@@ -74,20 +81,39 @@ public final class ExtensionCodec {
             return new FoundingReport(response.from(), response.to(), findingOf(response));
         } else if (message instanceof ForwardRequest request && isHeartbeat(request)) {
             return decodeHeartbeat(request);
-        } else if (message instanceof ForwardRequest request
-                && request.term() == NO_TERM
-                && request.requestId() == MOVED_ID) {
-            return decodeMoved(request);
+        } else if (message instanceof ForwardRequest request && request.term() == NO_TERM) {
+            return decodeWithMembership(request);
         }
         return message;
     }
 
-    private static Message decodeMoved(ForwardRequest request) {
+    private static Message decodeWithMembership(ForwardRequest request) {
         try {
-            return new MovedNotice(request.from(), request.to(), MembershipCodec.decode(request.command()));
+            if (request.requestId() == MOVED_ID) {
+                return new MovedNotice(request.from(), request.to(), MembershipCodec.decode(request.command()));
+            }
+            boolean isHistory = request.requestId() == HISTORY_ID && request.command().length > HISTORY_HEADER_BYTES;
+            return isHistory ? decodeHistory(request) : request;
         } catch (IllegalArgumentException e) {
             return request;
         }
+    }
+
+    private static byte[] bytesOf(HistoryNotice notice) {
+        byte[] members = MembershipCodec.encode(notice.latest().membership());
+        Cursor out = new Cursor(new byte[HISTORY_HEADER_BYTES + members.length]);
+        out.put(notice.asks()).put(notice.stage().code()).put(notice.latest().index());
+        System.arraycopy(members, 0, out.bytes, out.at, members.length);
+        return out.bytes;
+    }
+
+    private static HistoryNotice decodeHistory(ForwardRequest request) {
+        Cursor in = new Cursor(request.command());
+        boolean asks = in.flag();
+        HistoryNotice.Stage stage = HistoryNotice.Stage.ofCode(in.number());
+        long index = in.number();
+        Membership members = MembershipCodec.decode(Arrays.copyOfRange(in.bytes, in.at, in.bytes.length));
+        return new HistoryNotice(request.from(), request.to(), stage, new MembershipAt(index, members), asks);
     }
 
     private static Message decodeWithoutFields(ReadIndexRequest request) {

@@ -15,6 +15,7 @@ public sealed interface ExtensionMessage extends Message
                 HostHeartbeat,
                 TransferNotice,
                 MovedNotice,
+ HistoryNotice,
                 ReplicaNotice,
                 ReplicaMessage {
 

@@ -19,5 +19,7 @@ public enum PeerFeature {
     /** Messages and memberships that name a {@linkplain ReplicaIncarnation returned replica}. */
     REPLICAS,
     /** Responses to heartbeats with the applied index of their sender. */
-    APPLIED_INDEX
+    APPLIED_INDEX,
+    /** Notices that show to which group a log belongs. */
+    HISTORIES
 }

@@ -50,6 +50,7 @@ final class Context {
     final LogDamage damage;
     final LogRepair repair;
     final PeerIncarnations incarnations;
+    final PeerHistories histories;
     final Replicas replicas = new Replicas(this);
     final DiskMonitor disk;
     final FollowerLease followerLease;
@@ -88,6 +89,7 @@ final class Context {
         }
         this.forwarded = new ForwardedRequests(hardState.term());
         this.incarnations = new PeerIncarnations();
+        this.histories = new PeerHistories(this);
         long patienceNanos = 2 * config.timing().electionTimeoutMaxNanos();
         this.disk = new DiskMonitor(writes, new DiskSpace(config.freesSpace(), patienceNanos), patienceNanos, nowNanos);
         this.followerLease = new FollowerLease(config, nowNanos);
@@ -243,7 +245,7 @@ final class Context {
     }
 
     /** Replaces the log and the state machine by a snapshot of a leader. */
-    private void install(SnapshotMeta snapshot) {
+    void install(SnapshotMeta snapshot) {
         damage.resetTo(snapshot);
         out().install(snapshot);
         membershipChanged();

@@ -33,7 +33,7 @@ import java.util.TreeMap;
  *       not an initial member: the group may have grown from this node alone.
  * </ul>
  *
- * The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation. It is
+ * A node that has only an initial state also waits and can be rejected, because an erased member loads that state again. The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation. It is
  * also off if damage has emptied the log: such a node votes as if it still had its entries (decision 0014), and a peer
  * that lags behind its addition would reject it.
  */
@@ -74,10 +74,16 @@ final class FoundingCheck {
     }
 
     private boolean applies() {
-        return context.log.lastIndex() == 0
-                && !context.damage.lacksAcknowledged()
+        return (context.log.lastIndex() == 0 || hasOnlyInitialState())
+ && !context.damage.lacksAcknowledged()
                 && context.config.options().incarnation() != 0
                 && !context.membership().isNone();
+    }
+
+    private boolean hasOnlyInitialState() {
+        return context.log.lastIndex() == context.log.snapshotIndex()
+                && context.memberships.latest().index() == 0
+                && context.membership().isMember(context.self());
     }
 
     /** Returns a peer whose group rejects this node, or {@link NodeId#NONE}. */
@@ -96,7 +102,7 @@ final class FoundingCheck {
     boolean mayStand() {
         // If damage has emptied the log, only other empty nodes could elect this node.
         boolean emptied = context.log.lastIndex() == 0 && context.damage.lacksAcknowledged();
-        return !emptied && !isDelayed() && maySupport(0);
+        return !emptied && !isDelayed() && maySupport(context.log.lastIndex());
     }
 
     /** Returns the time at which a node that may not stand tries again. */
@@ -155,7 +161,8 @@ final class FoundingCheck {
             if (refused.disowned()) {
                 answers.put(refused.peer(), Answer.REJECTED);
             } else {
-                record(refused.peer(), Answer.OTHER_GROUP);
+                // A restored group can start while a member of the lost one still runs.
+                record(refused.peer(), context.log.lastIndex() == 0 ? Answer.OTHER_GROUP : Answer.NO_GROUP);
             }
         } else if (event instanceof Event.PeerKnowsGroup report) {
             recordIdentity(report.peer(), report.knows());

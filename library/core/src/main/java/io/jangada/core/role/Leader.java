@@ -103,6 +103,10 @@ final class Leader extends ActiveRole {
     @Override
     void enter() {
         context.forwarded.begin(context.term());
+        if (context.log.lastIndex() == 0) {
+            // No log may have an entry without the evidence of its group.
+            changes.identifyGroup();
+        }
         // Earlier entries can be committed only together with one of this term (§5.4.2), and so can reads start (§8).
         proposals.append(Entry.noOp(context.log.lastIndex() + 1, context.term()));
         changes.identifyGroup();

@@ -61,14 +61,19 @@ final class MembershipChanges {
     }
 
     /**
-     * Gives a new group its identity before its first command. Otherwise a node that was stopped soon after its first
+     * Gives a new group its identity, or at least its known incarnations, before its first command. Otherwise a node that was stopped soon after its first
      * start could join another group unnoticed. The voters stay the same, so no committed entry of this term is needed.
      */
     void identifyGroup() {
         Membership current = context.membership();
         Membership completed = withIncarnations(current);
         boolean isNew = current.identity() == 0 && completed.identity() != 0;
-        if (isNew && hasAllIncarnations(completed) && !isOpen()) {
+        boolean needsEvidence = current.identity() != 0 && context.config.options().incarnation() != 0;
+        for (NodeId node : context.others()) {
+            needsEvidence |= context.histories.isChecked(node);
+        }
+        boolean isFirst = needsEvidence && context.memberships.latest().index() == 0;
+        if ((isFirst || (isNew && hasAllIncarnations(completed))) && !isOpen()) {
             append(completed);
         }
     }
@@ -274,7 +279,7 @@ final class MembershipChanges {
         if (!tooSlow.isEmpty()) {
             append(ChangePlan.givingUp(current, tooSlow).next());
         } else if (!ready.isEmpty()) {
-            promote(ChangePlan.promoting(current, ready));
+            promote(ChangePlan.promoting(withIncarnations(current), ready));
         } else {
             storeIncarnations(current);
         }
@@ -303,7 +308,12 @@ final class MembershipChanges {
             return current;
         }
         long own = context.config.options().incarnation();
-        return context.replicas.addTo(context.incarnations.addTo(current, context.self(), own));
+        return context.replicas.addTo(context.incarnations.addTo(current, context.self(), own, this::hasJoined));
+    }
+
+    /** A connection alone proves nothing: its node may have been rejected, or belong to another group. */
+    private boolean hasJoined(NodeId node) {
+        return replicator.matchIndex(node) > 0 || (context.membership().isVoter(node) && context.histories.startsAlike(node));
     }
 
     private static boolean hasAllIncarnations(Membership membership) {

@@ -1,5 +1,7 @@
 package io.jangada.core.role;
 
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.election.VoteRules;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
@@ -81,6 +83,18 @@ abstract sealed class NonLeader extends ActiveRole permits Follower, AbstractCan
                 - context.config.timing().electionTimeoutMinNanos();
         context.reconfigure(event);
         electionDeadlineNanos += longer;
+    }
+
+    @Override
+    public final void onBootstrap(Event.Bootstrap event) {
+        SnapshotMeta state = event.state();
+        transitions.toFollowerInTerm(Math.max(context.term(), state == null ? 0 : state.term()) + 1, NodeId.NONE);
+        if (state == null) {
+            context.append(Entry.membership(context.log.lastIndex() + 1, context.term(), event.members()));
+        } else {
+            context.install(state);
+        }
+        transitions.toPreCandidate();
     }
 
     @Override

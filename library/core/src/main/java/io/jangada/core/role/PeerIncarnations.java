@@ -1,5 +1,6 @@
 package io.jangada.core.role;
 
+import java.util.function.Predicate;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -63,18 +64,17 @@ final class PeerIncarnations {
      * Returns the membership with the incarnations that it lacks. A group without an identity gets one as soon as all
      * members can read it.
      */
-    Membership addTo(Membership membership, NodeId self, long ownIncarnation) {
+    Membership addTo(Membership membership, NodeId self, long ownIncarnation, Predicate<NodeId> hasJoined) {
         SortedMap<NodeId, MemberInfo> info = new TreeMap<>(membership.info());
+        boolean canSetIdentity = membership.identity() == 0;
         for (NodeId node : membership.members()) {
             long incarnation = node.equals(self) ? ownIncarnation : connected.getOrDefault(node, 0L);
             MemberInfo known = membership.infoOf(node);
-            if (known.incarnation() == 0 && incarnation != 0) {
+            boolean joined = known.incarnation() != 0 || node.equals(self) || hasJoined.test(node);
+            if (known.incarnation() == 0 && incarnation != 0 && joined) {
                 info.put(node, known.withIncarnation(incarnation));
             }
-        }
-        boolean canSetIdentity = membership.identity() == 0;
-        for (NodeId node : membership.members()) {
-            canSetIdentity &= node.equals(self) || features.has(node, PeerFeature.GROUP_IDENTITY);
+            canSetIdentity &= node.equals(self) || (joined && features.has(node, PeerFeature.GROUP_IDENTITY));
         }
         long identity = canSetIdentity && ownIncarnation != 0 ? identityOf(info) : membership.identity();
         return new Membership(

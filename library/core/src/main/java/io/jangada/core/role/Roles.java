@@ -55,6 +55,7 @@ public final class Roles {
         }
         context.features().observe(event);
         founding.observe(event);
+        context.histories.observe(event);
         event.accept(transitions.role());
         endStep(effects);
     }
@@ -86,7 +87,8 @@ public final class Roles {
         boolean handled = SenderFilter.isForThisNode(context, message)
                 && (removal.receiveFromHost(message)
                         || !context.replicas.accepts(received, onReplaced)
-                        || removal.receive(message)
+                        || context.histories.receive(message)
+ || removal.receive(message)
                         || founding.receive(message));
         if (!handled && gate.receive(message)) {
             removal.observe(message);
@@ -97,6 +99,7 @@ public final class Roles {
         if (transitions.role() instanceof AbstractCandidate && !founding.mayStand()) {
             transitions.toFollower(NodeId.NONE);
         }
+        context.histories.endStep();
         founding.endStep();
         removal.endStep();
         context.endStep();
@@ -149,14 +152,14 @@ public final class Roles {
 
     /**
      * Returns the membership in force, with the members after gaps of a damaged log as learners. It has an identity
-     * only if that is committed: a later leader can commit another one, whose nodes would refuse this node.
+     * only if that is committed: a later leader can commit another one, whose nodes would refuse this node. The same holds for a new member that has not reached its addition, because a recovery changes the identity.
      */
     public Membership knownMembership() {
         Membership known = removal.addSuccessorsTo(context.damage.knownMembership());
         // A leader appends a membership only after the previous one is committed.
         long committed =
                 Math.max(context.log.commitIndex(), context.memberships.latest().index() - 1);
-        if (known.identity() == context.memberships.at(committed).membership().identity()) {
+        if (known.isMember(context.self()) && known.identity() == context.memberships.at(committed).membership().identity()) {
             return known;
         }
         return new Membership(known.voters(), known.learners(), known.outgoing(), known.promotions(), known.info());

@@ -1,5 +1,7 @@
 package io.jangada.core.step;
 
+import io.jangada.core.model.Membership;
+import org.jspecify.annotations.Nullable;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.SnapshotOutcome;
@@ -282,6 +284,20 @@ public sealed interface Event {
         @Override
         public void accept(EventHandler handler) {
             handler.onPeerKnowsGroup(this);
+        }
+    }
+
+    /**
+     * Starts a new group on this node alone, without the agreement of any other. The caller must ensure that no other
+     * group has these members. Has no effect on a leader.
+     *
+     * @param members the voters with their incarnations, and a new identity
+     * @param state a stored snapshot with these members, for an empty log; null to continue the log
+     */
+    record Bootstrap(Membership members, @Nullable SnapshotMeta state) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onBootstrap(this);
         }
     }
 

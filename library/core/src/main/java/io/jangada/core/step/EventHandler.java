@@ -52,4 +52,6 @@ public interface EventHandler {
     default void onPeerKnowsGroup(Event.PeerKnowsGroup event) {}
 
     default void onDelayFounding(Event.DelayFounding event) {}
+
+    default void onBootstrap(Event.Bootstrap event) {}
 }

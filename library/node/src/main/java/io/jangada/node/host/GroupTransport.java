@@ -1,5 +1,6 @@
 package io.jangada.node.host;
 
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
@@ -86,7 +87,7 @@ public final class GroupTransport implements Transport {
      * later members, whose rows it may not have; the core checks them.
      */
     private boolean isForOutsiders(Message message) {
-        return message instanceof FoundingQuery
+        return message instanceof FoundingQuery || message instanceof HistoryNotice
                 || (message instanceof RemovalReport && !contacts.membership().isMember(message.from()));
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.transport.wire;
 
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.api.spi.EntryFormatException;
 import io.jangada.core.message.AppendRequest;
@@ -197,7 +198,19 @@ public final class FrameDecoder {
             case TRANSFER_NOTICE -> new TransferNotice(from, to);
             case HOST_HEARTBEAT -> hostHeartbeat(body);
             case MOVED_NOTICE -> movedNotice(body);
+ case HISTORY_NOTICE -> historyNotice(body);
         };
+    }
+
+    private HistoryNotice historyNotice(ByteBuffer body) throws MalformedFrameException {
+        try {
+            boolean asks = flag(body);
+            HistoryNotice.Stage stage = HistoryNotice.Stage.ofCode(body.get());
+            MembershipAt latest = new MembershipAt(body.getLong(), MembershipCodec.decode(bytes("membership", body, 0)));
+            return new HistoryNotice(from, to, stage, latest, asks);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedFrameException("notice of a history: " + e.getMessage());
+        }
     }
 
     private MovedNotice movedNotice(ByteBuffer body) throws MalformedFrameException {

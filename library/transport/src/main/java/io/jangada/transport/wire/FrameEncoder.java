@@ -1,5 +1,6 @@
 package io.jangada.transport.wire;
 
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
@@ -139,6 +140,11 @@ public final class FrameEncoder implements MessageHandler {
             target.putLong(heartbeat.acknowledged());
             putBoolean(table != null);
             putRows(table == null ? Map.of() : table);
+        } else if (message instanceof HistoryNotice notice) {
+            putBoolean(notice.asks());
+            target.put((byte) notice.stage().code());
+            target.putLong(notice.latest().index());
+            putBytes(membership);
         } else if (message instanceof MovedNotice) {
             putBytes(membership);
         }

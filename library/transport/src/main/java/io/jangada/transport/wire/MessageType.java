@@ -41,7 +41,9 @@ enum MessageType {
     /** Followed by the rows. */
     HOST_HEARTBEAT(29, 21),
     /** Followed by the membership. */
-    MOVED_NOTICE(30, 4);
+    MOVED_NOTICE(30, 4),
+    /** Followed by the membership. */
+    HISTORY_NOTICE(31, 14);
 
     static final int GROUP_ROW_BYTES = 33;
 

@@ -1,5 +1,6 @@
 package io.jangada.transport.wire;
 
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
@@ -158,6 +159,9 @@ public final class OutgoingFrame implements MessageHandler {
             is(MessageType.REPLICA_NOTICE, 0);
         } else if (extension instanceof TransferNotice) {
             is(MessageType.TRANSFER_NOTICE, 0);
+        } else if (extension instanceof HistoryNotice notice) {
+            membership = MembershipCodec.encode(notice.latest().membership());
+            is(MessageType.HISTORY_NOTICE, membership.length);
         } else if (extension instanceof MovedNotice notice) {
             membership = MembershipCodec.encode(notice.members());
             is(MessageType.MOVED_NOTICE, membership.length);

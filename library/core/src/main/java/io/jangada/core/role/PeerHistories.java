@@ -1,0 +1,198 @@
+package io.jangada.core.role;
+
+import io.jangada.core.step.Event;
+import io.jangada.core.message.FoundingQuery;
+import io.jangada.core.message.FoundingReport;
+import java.util.HashMap;
+import io.jangada.core.message.HistoryNotice;
+import io.jangada.core.membership.Lineage;
+import java.util.Map;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.message.PreVoteRequest;
+import io.jangada.core.log.RaftLog;
+import io.jangada.core.message.RemovalReport;
+import io.jangada.core.message.RepairResponse;
+import io.jangada.core.message.VoteRequest;
+import io.jangada.core.membership.Lineage.Relation;
+
+/**
+ * Keeps the logs of different groups apart. Equal index and term mean equal state only within one group (§5.3). So a
+ * node with entries follows and elects only peers whose {@link HistoryNotice} shows the same group.
+ *
+ * <p>A node sends its notice with each connection and membership. If a request arrives without sufficient evidence, the
+ * node drops it and asks the sender. Peers without {@link PeerFeature#HISTORIES} are not checked.
+ */
+final class PeerHistories {
+    private final Context context;
+    private final Map<NodeId, Evidence> peers = new HashMap<>();
+    private MembershipAt announced;
+
+    private static final class Evidence {
+        /** The latest notice, until it has proven the same group. */
+        @Nullable Lineage claimed;
+
+        boolean proven;
+
+        /** True if this node has reached the peer, so that the transport has reported its features. */
+        boolean reached;
+
+        boolean warned;
+        long nextQuestionNanos;
+    }
+
+    PeerHistories(Context context) {
+        this.context = context;
+        this.announced = context.memberships.latest();
+    }
+
+    private Lineage own() {
+        RaftLog log = context.log;
+        return Lineage.of(context.memberships::at, log.snapshotIndex(), log.commitIndex(), log.lastIndex());
+    }
+
+    private Evidence of(NodeId node) {
+        Evidence peer = peers.get(node);
+        if (peer == null) {
+            peer = new Evidence();
+            peer.nextQuestionNanos = context.now();
+            peers.put(node, peer);
+        }
+        return peer;
+    }
+
+    /** Returns whether this node and a peer exchange notices. */
+    boolean isChecked(NodeId node) {
+        return context.config.options().incarnation() != 0
+                && (context.features().has(node, PeerFeature.HISTORIES) || of(node).claimed != null);
+    }
+
+    void observe(Event event) {
+        if (event instanceof Event.PeerConnected connected) {
+            NodeId node = connected.peer();
+            if (!context.incarnations.mayBeOn(node, connected.incarnation())
+                    || context.features().lacks(node, PeerFeature.HISTORIES)) {
+                peers.remove(node);
+            }
+            of(node).reached = true;
+            if (context.membership().isMember(node) || of(node).claimed != null) {
+                announce(node);
+            }
+        } else if (event instanceof Event.Bootstrap) {
+            peers.values().forEach(peer -> peer.proven = false);
+        }
+    }
+
+    void endStep() {
+        MembershipAt previous = announced;
+        announced = context.memberships.latest();
+        if (!Objects.equals(previous, announced)) {
+            context.others().forEach(this::announce);
+        }
+    }
+
+    private void announce(NodeId node) {
+        if (isChecked(node)) {
+            send(node, !isProven(of(node)));
+        }
+    }
+
+    private void send(NodeId node, boolean asks) {
+        Lineage own = own();
+        context.out().send(new HistoryNotice(context.self(), node, own.stage(), own.latest(), asks));
+    }
+
+    /** Handles a notice, or drops a message that may be from another group. Returns false for all other messages. */
+    boolean receive(Message message) {
+        if (message instanceof HistoryNotice notice) {
+            Evidence peer = of(notice.from());
+            peer.claimed = new Lineage(notice.stage(), notice.latest());
+            peer.warned &= !isProven(peer);
+            if (notice.asks()) {
+                send(notice.from(), false);
+            }
+            return true;
+        } else if (message instanceof FoundingReport) {
+            of(message.from()).reached = true;
+        } else if (message instanceof RepairResponse || message instanceof RemovalReport) {
+            Lineage claimed = of(message.from()).claimed;
+            return claimed != null && own().relationTo(claimed) == Relation.OTHER && !accepts(message.from());
+        }
+        return (SenderFilter.isFromLeader(message) || message instanceof VoteRequest || message instanceof PreVoteRequest)
+                && !accepts(message.from());
+    }
+
+    /** Each leader that this node needs has all committed entries, and so the committed identity (§5.4). */
+    private boolean isProven(Evidence peer) {
+        Lineage claimed = peer.claimed;
+        if (claimed != null) {
+            Lineage own = own();
+            peer.proven = own.relationTo(claimed) == Relation.SAME
+                    && (!own.hasCommittedIdentity() || own.identity() == claimed.identity());
+            peer.claimed = peer.proven ? null : claimed;
+        }
+        return peer.proven;
+    }
+
+    private boolean accepts(NodeId node) {
+        Evidence peer = of(node);
+        long incarnation = context.config.options().incarnation();
+        if (isProven(peer) || incarnation == 0 || (!isChecked(node) && (peer.reached || !own().hasEvidence()))) {
+            return true;
+        }
+        ask(node, peer);
+        Lineage own = own();
+        Lineage claimed = peer.claimed;
+        if (claimed == null || own.isEmpty()) {
+            return own.isEmpty();
+        } else if (own.precedesAddition(context.self(), incarnation, claimed)) {
+            return true;
+        } else if (own.relationTo(claimed) == Relation.OTHER) {
+            warn(node, peer, claimed);
+            return false;
+        }
+        // A leader without evidence can still replace the uncommitted evidence of its predecessor.
+        boolean replaceable = !own.hasCommittedIdentity() && own.latest().index() > context.log.commitIndex();
+        return !claimed.isEmpty() && (replaceable || !own.hasEvidence());
+    }
+
+    private void ask(NodeId node, Evidence peer) {
+        if (context.now() - peer.nextQuestionNanos >= 0) {
+            peer.nextQuestionNanos = context.now() + context.config.timing().heartbeatIntervalNanos() / 2;
+            if (isChecked(node)) {
+                send(node, true);
+            } else {
+                // A custom transport need not report connections. All releases answer this query.
+                context.out().send(new FoundingQuery(context.self(), node));
+            }
+        }
+    }
+
+    private void warn(NodeId node, Evidence peer, Lineage claimed) {
+        if (!peer.warned) {
+            peer.warned = true;
+            context.out().warn("node " + node + " is ignored: its group " + claimed.members().members()
+                    + " and the group " + context.membership().members() + " of this node were bootstrapped"
+                    + " separately, or from different initial states. Choose the group that continues. Stop the"
+                    + " nodes of the other one, move their data away, and start them without it");
+        }
+    }
+
+    /**
+     * Returns whether a voter that has acknowledged no entry has the same history as this leader. Only then may its
+     * incarnation become evidence.
+     */
+    boolean startsAlike(NodeId node) {
+        if (!isChecked(node) || isProven(of(node))) {
+            return true;
+        }
+        Lineage claimed = of(node).claimed;
+        return claimed != null && claimed.stage() == own().stage() && claimed.latest().index() == 0
+                && own().relationTo(claimed) != Relation.OTHER
+                && claimed.members().members().equals(context.membership().members());
+    }
+}
