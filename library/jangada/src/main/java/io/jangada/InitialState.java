@@ -3,11 +3,13 @@ package io.jangada;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.FirstIdentity;
+import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
-import io.jangada.storage.LogIdentity;
-import io.jangada.storage.NodeFolder;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.PortableSnapshot;
-import io.jangada.storage.disk.RealDisk;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,7 +22,7 @@ import java.nio.file.Path;
 final class InitialState {
     private InitialState() {}
 
-    /** Fills an empty folder from the backup, or requires that an earlier start has done so. Then opens the stores. */
+    /** Opens the stores. Fills empty ones from the backup, and requires of others that an earlier start has done so. */
     static StoreSettings.Stores open(
             Path backup,
             NodeSettings settings,
@@ -30,10 +32,12 @@ final class InitialState {
             Resources opened)
             throws IOException {
         Membership first = settings.initialMembership();
+        Disk folder = stores.folder(owner);
         if (!first.isMember(owner.node())
                 || stores.customLog != null
                 || stores.customSnapshots != null
-                || !(stores.folder(owner) instanceof RealDisk folder)) {
+                || folder == null
+                || folder instanceof MemoryDisk) {
             throw new IllegalStateException("Cannot use initialState() with join(), inMemory() or custom"
                     + " stores. Name the first members, and use a folder");
         }
@@ -44,17 +48,18 @@ final class InitialState {
                 first.promotions(),
                 first.info(),
                 identity(backup, first, owner));
-        if (folder.list().isEmpty()) {
+        StoreSettings.Stores result = stores.open(owner, machine::lastApplied, opened);
+        if (isEmpty(result)) {
             if (machine.lastApplied() != 0) {
                 throw new IOException(
                         "Cannot start from " + backup + ": the state machine has data. Start it with empty storage");
             }
             try (InputStream in = Files.newInputStream(backup)) {
-                NodeFolder.at(Path.of(folder.location()))
-                        .create(new LogIdentity(owner.cluster(), owner.node()), members, in);
+                PortableSnapshot source = PortableSnapshot.open(in);
+                SnapshotMeta at = source.meta();
+                source.storeIn(result.snapshots(), at.index(), at.term(), new MembershipAt(0, members));
             }
         }
-        StoreSettings.Stores result = stores.open(owner, machine::lastApplied, opened);
         long stored = result.snapshots()
                 .newest()
                 .or(result.snapshots()::damaged)
@@ -67,6 +72,13 @@ final class InitialState {
         }
         settings.membership = members;
         return result;
+    }
+
+    private static boolean isEmpty(StoreSettings.Stores stores) {
+        LogState log = stores.log().recovered();
+        return log.hardState().term() == 0
+                && log.lastIndex() == 0
+                && stores.snapshots().newest().isEmpty();
     }
 
     private static long identity(Path backup, Membership members, StoreOwner owner) throws IOException {
