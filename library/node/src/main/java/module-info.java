@@ -7,6 +7,8 @@ module io.jangada.node {
     requires org.slf4j;
 
     exports io.jangada.node;
+    exports io.jangada.node.bootstrap to
+            io.jangada;
     exports io.jangada.node.thread to
             io.jangada.testkit;
 }

@@ -7,4 +7,8 @@ module io.jangada.storage {
 
     exports io.jangada.storage;
     exports io.jangada.storage.disk;
+    exports io.jangada.storage.file to
+            io.jangada;
+    exports io.jangada.storage.format to
+            io.jangada;
 }

@@ -16,6 +16,7 @@ import io.jangada.node.SharedTransport;
 import io.jangada.transport.PeerFrames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The transport of a host. A custom transport knows only the base messages, so it gets each {@link ReplicaMessage} as a
@@ -87,6 +88,11 @@ record HostTransport(Transport transport, boolean nests) implements Transport {
     @Override
     public void reportTraffic(MetricsListener listener) {
         transport.reportTraffic(listener);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(GroupId group, String address, byte[] question) {
+        return transport.ask(group, address, question);
     }
 
     @Override

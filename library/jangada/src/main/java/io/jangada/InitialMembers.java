@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -145,21 +144,12 @@ final class InitialMembers {
         Map<NodeId, String> others = new TreeMap<>();
         settings.members().forEach((node, configured) -> {
             String known = membership.infoOf(node).address();
-            InetSocketAddress address = read(configured.address());
-            if (!known.isEmpty() && address != null && !address.equals(read(known))) {
+            InetSocketAddress address = site.read(configured.address());
+            if (!known.isEmpty() && address != null && !address.equals(site.read(known))) {
                 others.put(node, configured.address());
             }
         });
         return others;
-    }
-
-    /** Returns null for a text without an address. The transport reports those in a membership. */
-    private @Nullable InetSocketAddress read(String text) {
-        try {
-            return text.isEmpty() ? null : site.addressReader().read(text);
-        } catch (RuntimeException e) {
-            return null;
-        }
     }
 
     /** Logs the settings that have no effect, because the data of the node has another membership. */
@@ -179,10 +169,14 @@ final class InitialMembers {
             warnOfOtherMembers(
                     current, "self() and peer() name " + new TreeSet<>(settings.addresses.keySet()), inForce);
         }
+        if (settings.moved) {
+            return;
+        }
         otherAddresses(current)
                 .forEach((node, address) -> LOG.warn(
                         "Group {} has the address {} for node {}, but the settings have {}. The node uses the address"
-                                + " of the group. Call changeMembership with MembershipStep.Describe to change it",
+                                + " of the group. Call changeMembership with MembershipStep.Describe to change it,"
+                                + " or set membersMoved(true)",
                         site.owner().group(),
                         current.infoOf(node).address(),
                         node,

@@ -81,7 +81,7 @@ final class InitialState {
                 && stores.snapshots().newest().isEmpty();
     }
 
-    private static long identity(Path backup, Membership members, StoreOwner owner) throws IOException {
+    static long identity(Path backup, Membership members, StoreOwner owner) throws IOException {
         try (InputStream in = Files.newInputStream(backup)) {
             return FirstIdentity.of(PortableSnapshot.open(in).meta(), owner.group(), members.members());
         } catch (IOException e) {

@@ -20,7 +20,9 @@ import io.jangada.node.WorkerPool;
 import io.jangada.transport.PeerTls;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,16 +33,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * RaftNode<Long> node = Jangada.builder(new Counter())
- *         .self(1, "10.0.0.1:7000")
- *         .peer(2, "10.0.0.2:7000")
- *         .peer(3, "10.0.0.3:7000")
- *         .directory(Path.of("counter-1"))
+ *         .members("10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000")
+ *         .directory(Path.of("counter"))
  *         .start();
  * }</pre>
  *
- * <p>Required are {@link #self}, {@link #directory}, and the other members with {@link #peer}, unless the node joins a
- * running group ({@link #join}). Settings that Javadoc calls "the same on all nodes" are not compared by the nodes. A
- * builder starts one node. It is not thread-safe. For many groups in one process, see {@link RaftHost}.
+ * <p>Required are {@link #directory} and {@link #members(MemberList) members}. To choose the ids and change the members
+ * yourself, use {@link #self} with {@link #peer} or {@link #join} in place of the latter. Settings that Javadoc calls
+ * "the same on all nodes" are not compared by the nodes. A builder starts one node. It is not thread-safe. For many
+ * groups in one process, see {@link RaftHost}.
  *
  * @param <R> the result of a command
  */
@@ -92,7 +93,39 @@ public final class Jangada<R> {
     }
 
     /**
-     * Sets the identity and the address of this node. Required.
+     * Sets the addresses of the members, the same on all instances. The instances choose their ids, and then:
+     *
+     * <ul>
+     *   <li>They bootstrap a group when every address reports that it has no data.
+     *   <li>An instance with an empty data folder replaces the previous member at its address, through a quorum.
+     *   <li>An instance at a further address becomes a member. A shorter list removes none.
+     * </ul>
+     *
+     * <p>{@link #start} waits until the name of this instance resolves. {@link io.jangada.api.NodeStatus#ready} is true
+     * when it votes.
+     */
+    public Jangada<R> members(MemberList list) {
+        requireNoHost("members");
+        settings.list = requireNonNull(list, "list");
+        return this;
+    }
+
+    /** Calls {@link #members(MemberList)} with these addresses. One of them must belong to this machine. */
+    public Jangada<R> members(String... addresses) {
+        return members(MemberList.of(Arrays.asList(requireNonNull(addresses, "addresses"))));
+    }
+
+    /**
+     * Sets whether the addresses in the settings replace those that the group has stored, because members have moved
+     * with their data folders. The default is false: the folder could be a copy whose original still runs.
+     */
+    public Jangada<R> membersMoved(boolean value) {
+        settings.moved = value;
+        return this;
+    }
+
+    /**
+     * Sets the identity and the address of this node. Required, unless it has {@link #members(MemberList) members}.
      *
      * @param id the identity, which belongs to the data folder and never changes
      * @param address the address for the other nodes, as {@code host:port}. The node also listens on it, unless
@@ -245,7 +278,7 @@ public final class Jangada<R> {
 
     /**
      * Connects this node to the other nodes through a network in this JVM, for tests. The node then listens on no port,
-     * and its addresses have no meaning.
+     * and its addresses are only names.
      */
     public Jangada<R> network(LocalNetwork value) {
         requireNoHost("network");
@@ -265,6 +298,11 @@ public final class Jangada<R> {
         requireNoHost("tls");
         endpoint.tls = requireNonNull(value, "value");
         return this;
+    }
+
+    /** Returns whether {@link #tls} was called. */
+    public boolean hasTls() {
+        return endpoint.tls != null;
     }
 
     /**
@@ -397,6 +435,9 @@ public final class Jangada<R> {
      *     earlier start name the members
      */
     public RaftNode<R> start() throws IOException {
+        if (settings.list != null) {
+            ListedStart.identify(settings.list, settings, stores, endpoint, new SecureRandom().nextLong());
+        }
         return onHost != null
                 ? onHost.start()
                 : NodeStart.run(requireNonNull(stateMachine), settings, stores, new OwnSite(endpoint, executor));

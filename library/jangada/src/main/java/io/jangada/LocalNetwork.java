@@ -1,15 +1,18 @@
 package io.jangada;
 
-import io.jangada.core.model.PeerFeature;
-import java.util.Set;
 import io.jangada.api.GroupId;
 import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Connects nodes of one cluster that run in the same JVM, without ports. Pass the same network to
@@ -21,8 +24,8 @@ public final class LocalNetwork {
     private final Map<NodeId, Connection> connections = new ConcurrentHashMap<>();
 
     /** Connects a node until it closes the result. */
-    Transport connect(NodeId self, long incarnation) {
-        Connection connection = new Connection(self, incarnation);
+    Transport connect(NodeId self, long incarnation, String address) {
+        Connection connection = new Connection(self, incarnation, address);
         if (connections.putIfAbsent(self, connection) != null) {
             throw new IllegalStateException(
                     "Node " + self + " is already in this network. Close it first, or use another identity");
@@ -33,9 +36,11 @@ public final class LocalNetwork {
     private final class Connection implements Transport {
         private final NodeId self;
         private final long incarnation;
+        private final String ownAddress;
         private final Map<GroupId, MessageReceiver> receivers = new ConcurrentHashMap<>();
 
-        Connection(NodeId self, long incarnation) {
+        Connection(NodeId self, long incarnation, String ownAddress) {
+            this.ownAddress = ownAddress;
             this.self = self;
             this.incarnation = incarnation;
         }
@@ -72,6 +77,18 @@ public final class LocalNetwork {
             if (own != null) {
                 own.notSent(message);
             }
+        }
+
+        @Override
+        public CompletableFuture<byte[]> ask(GroupId group, String address, byte[] question) {
+            for (Connection other : connections.values()) {
+                MessageReceiver receiver = other.receivers.get(group);
+                if (receiver != null && other.ownAddress.equals(address)) {
+                    // A node that is closed meanwhile does not answer.
+                    return receiver.answer(question).orTimeout(3, TimeUnit.SECONDS);
+                }
+            }
+            return CompletableFuture.failedFuture(new IOException("it is not in the network"));
         }
 
         /** Has no effect: all nodes in the network are connected, and the protocol ignores those of other groups. */

@@ -24,6 +24,10 @@ final class NodeSettings {
     @Nullable
     Membership membership;
 
+    @Nullable
+    MemberList list;
+
+    boolean moved;
     Timing timing = Timing.DEFAULT;
     Limits limits = Limits.DEFAULT;
     Options options = Options.DEFAULT;

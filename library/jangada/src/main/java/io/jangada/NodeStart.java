@@ -45,7 +45,7 @@ final class NodeStart {
             files.add(() -> close(stateMachine));
         }
         try {
-            StoreSettings.Stores opened = stores.initialState == null
+            StoreSettings.Stores opened = stores.initialState == null || settings.list != null
                     ? stores.open(owner, stateMachine::lastApplied, files)
                     : InitialState.open(stores.initialState, settings, stores, owner, stateMachine, files);
             InitialMembers members = new InitialMembers(settings, opened, site);
@@ -56,7 +56,8 @@ final class NodeStart {
             NodeConfig config = settings.nodeConfig(owner, initial, connection.incarnation());
             LocalNode.Ports ports =
                     new LocalNode.Ports(opened.log(), opened.snapshots(), connection.transport(), site.clock());
-            LocalNode<R> node = LocalNode.assemble(config, site.portsOf(config, ports), stateMachine, site.newSeed());
+            ports = ListedStart.withSurvey(site.portsOf(config, ports), settings, stores.initialState, site);
+            LocalNode<R> node = LocalNode.assemble(config, ports, stateMachine, site.newSeed());
             onFailure.add(node::close);
             if (initial.voters().size() == 1
                     && !(opened.folder() instanceof MemoryDisk)

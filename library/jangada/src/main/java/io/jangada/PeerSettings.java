@@ -9,6 +9,7 @@ import io.jangada.transport.AddressReader;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TcpTransport;
 import io.jangada.transport.TransportConfig;
+import io.jangada.transport.address.AddressText;
 import io.jangada.transport.address.HostAndPort;
 import io.jangada.transport.address.SocketPath;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,6 +42,9 @@ final class PeerSettings {
     private TransportFactory factory = this::openTcp;
     private boolean custom;
 
+    /** True if the start waits until the name of this node resolves. */
+    boolean awaitsName;
+
     void identify(NodeId id, String ownAddress) {
         self = checked(id);
         address = checked(ownAddress);
@@ -62,7 +67,7 @@ final class PeerSettings {
     }
 
     void use(LocalNetwork network) {
-        factory = config -> network.connect(config.self(), config.incarnation());
+        factory = config -> network.connect(config.self(), config.incarnation(), normalized(address));
         custom = false;
     }
 
@@ -96,6 +101,9 @@ final class PeerSettings {
     }
 
     private Transport openTcp(TransportConfig config) throws IOException {
+        if (awaitsName) {
+            OwnAddress.awaitName(address);
+        }
         TcpTransport transport = TcpTransport.start(config, tls);
         try {
             for (String further : alsoListen) {
@@ -118,6 +126,16 @@ final class PeerSettings {
     static String checked(String address) {
         parse(requireNonNull(address, "address"));
         return address;
+    }
+
+    /** Returns the one spelling of an address that instances compare. */
+    static String normalized(String address) {
+        return normalized(parse(address));
+    }
+
+    static String normalized(InetSocketAddress address) {
+        String text = AddressText.of(address);
+        return SocketPath.of(address) == null ? text.toLowerCase(Locale.ROOT) : text;
     }
 
     static InetSocketAddress parse(String address) {

@@ -7,6 +7,8 @@ import io.jangada.node.LocalNode;
 import io.jangada.node.NodeConfig;
 import io.jangada.transport.AddressReader;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Provides the identity, the connections, the clock and the threads of a node. */
 interface Site {
@@ -20,6 +22,20 @@ interface Site {
     StoreOwner owner();
 
     AddressReader addressReader();
+
+    /** Returns null for a text without an address. The transport reports those in a membership. */
+    default @Nullable InetSocketAddress read(String text) {
+        try {
+            return text.isEmpty() ? null : addressReader().read(text);
+        } catch (RuntimeException e) {
+            return null;
+        }
+    }
+
+    /** Runs a task that can block for a long time. */
+    default void runInBackground(Runnable task) {
+        new Thread(task, "jangada-" + owner().node() + "-initial-state").start();
+    }
 
     Clock clock();
 

@@ -37,7 +37,9 @@ final class StoreSettings {
     @Nullable
     Path initialState;
 
-    private @Nullable StoreFactory<Disk> disk;
+    @Nullable
+    StoreFactory<Disk> disk;
+
     private @Nullable HostStores host;
 
     /** The open stores of a node. The folder is null if both stores are custom and no directory is set. */

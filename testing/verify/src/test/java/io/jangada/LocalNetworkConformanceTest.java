@@ -8,7 +8,7 @@ final class LocalNetworkConformanceTest {
     @Test
     void theLocalNetworkPasses() {
         LocalNetwork network = new LocalNetwork();
-        ConformanceSuite.forTransport(config -> network.connect(config.self(), config.incarnation()))
+        ConformanceSuite.forTransport(config -> network.connect(config.self(), config.incarnation(), ""))
                 .run();
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param removed whether the node was removed from its group. It then rejects all requests
  * @param rejectedBy a peer whose existing group does not know this node with its empty data folder, or
  *     {@link NodeId#NONE}. The node then rejects all requests, and does not found a second group
+ * @param waitingFor the reason why a node with a list of members does not vote yet, and what to do; otherwise null
  */
 public record NodeStatus(
         Health health,
@@ -23,7 +24,19 @@ public record NodeStatus(
         @Nullable Throwable failure,
         DiskStatus disk,
         boolean removed,
-        NodeId rejectedBy) {
+        NodeId rejectedBy,
+        @Nullable String waitingFor) {
+    /** Creates the status of a node that waits for nothing. */
+    public NodeStatus(
+            Health health,
+            RaftStatus raft,
+            long appliedIndex,
+            @Nullable Throwable failure,
+            DiskStatus disk,
+            boolean removed,
+            NodeId rejectedBy) {
+        this(health, raft, appliedIndex, failure, disk, removed, rejectedBy, null);
+    }
 
     /** Creates the status of a node that no peer rejects. */
     public NodeStatus(
@@ -44,6 +57,14 @@ public record NodeStatus(
     /** Creates the status of a node with {@link DiskStatus#WELL}. */
     public NodeStatus(Health health, RaftStatus raft, long appliedIndex, @Nullable Throwable failure) {
         this(health, raft, appliedIndex, failure, DiskStatus.WELL);
+    }
+
+    /** Returns whether this node votes and has a leader. Only then may a deployment stop the next member. */
+    public boolean ready() {
+        return health == Health.RUNNING
+                && waitingFor == null
+                && !raft.leader().isNone()
+                && raft.currentMembership().isVoter(raft.self());
     }
 
     /** The states of a node's life. */

@@ -32,6 +32,7 @@ import io.jangada.node.apply.SnapshotTrigger;
 import io.jangada.node.apply.StartState;
 import io.jangada.node.apply.StateRestorer;
 import io.jangada.node.apply.Stores;
+import io.jangada.node.bootstrap.SurveySetup;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.disk.NoSnapshots;
@@ -106,7 +107,9 @@ public final class LocalNode<R> implements CommandIntake<R> {
 
     private LocalNode(NodeConfig given, Ports ports, StateMachine<R> stateMachine, long seed) {
         NodeConfig initial = given.withRaft(given.raft().withFreesSpace(stateMachine::freesSpace));
-        GroupTransport host = ports.transport() instanceof GroupTransport shared ? shared : null;
+        SurveySetup setup = ports.transport() instanceof SurveySetup ofBuilder ? ofBuilder : null;
+        Transport transport = setup == null ? ports.transport() : setup.transport();
+        GroupTransport host = transport instanceof GroupTransport shared ? shared : null;
         this.clock = ports.clock();
         this.callbacks = new CallbackExecutor(host == null ? null : initial.group());
         this.inbox = new Inbox<>(initial.inboxCapacity(), host == null ? null : host.memory());
@@ -138,7 +141,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
         EffectExecutor<R> executor = new EffectExecutor<>(
                 initial.group(),
                 raft,
-                ports.transport(),
+                transport,
                 journal,
                 applier,
                 background,
@@ -146,11 +149,11 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 meters,
                 initial.raft().limits());
         LoopReports reports = new LoopReports(initial, observers, meters);
-        LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, ports.transport(), meters);
+        LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
         LoopTimers timers =
                 host == null ? new LoopTimers(raft) : host.timersFor(raft, inbox, journal, applier, reports, meter);
         this.loop = new NodeLoop<>(
-                initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock);
+                initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock, setup);
 
         AppendListeners listeners = new AppendListeners(callbacks);
         NodeParts<R> parts = new NodeParts<>(
@@ -169,7 +172,7 @@ public final class LocalNode<R> implements CommandIntake<R> {
      */
     public static <R> LocalNode<R> assemble(NodeConfig config, Ports ports, StateMachine<R> stateMachine, long seed) {
         LocalNode<R> node = new LocalNode<>(config, ports, stateMachine, seed);
-        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit));
+        ports.transport().register(config.group(), new InboxReceiver(node.inbox, node.exit, node.loop.survey));
         return node;
     }
 

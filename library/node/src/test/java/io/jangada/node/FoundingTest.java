@@ -76,7 +76,7 @@ class FoundingTest {
     /** A later leader can commit another identity, and the transport would then keep this node out of its group. */
     @Test
     void theTransportLearnsTheIdentityOnlyWhenItIsCommitted() {
-        group.lost = message -> message instanceof AppendResponse response && response.matchIndex() > 1;
+        group.lost = message -> message instanceof AppendResponse;
         group.connectAll(true);
         LocalNode<String> leader = group.elect();
         group.pass(200);

@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.internal.SafeText;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.ReplicaMessage;
@@ -27,6 +28,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -116,21 +118,30 @@ final class IncomingConnection extends ByteToMessageDecoder {
             int size = Greeting.sizeOf(in.internalNioBuffer(start, Greeting.MIN_BYTES));
             if (in.readableBytes() >= size) {
                 Greeting greeting = Greeting.decode(in.internalNioBuffer(start, size));
-                in.skipBytes(size);
-                judge(ctx, greeting);
+                if (in.readableBytes() >= size + greeting.questionBytes()) {
+                    byte[] question = new byte[greeting.questionBytes()];
+                    in.skipBytes(size).readBytes(question);
+                    judge(ctx, greeting, question);
+                }
             }
         }
     }
 
-    private void judge(ChannelHandlerContext ctx, Greeting greeting) {
+    private void judge(ChannelHandlerContext ctx, Greeting greeting, byte[] question) {
         announcedAddress =
                 AddressText.announcedAddress(greeting.address(), ctx.channel().remoteAddress());
         GreetingCheck.Refusal refusal = rules.checkCertificate(ctx.channel(), greeting.sender(), announcedHost());
-        if (refusal == null && greeting.isLookup()) {
+        if (refusal == null && (greeting.isLookup() || question.length > 0)) {
             // The connection counts as a handshake until it is closed, which limits the number of look-ups.
             ended = true;
-            all.lookups().answer().thenAccept(answer -> ctx.writeAndFlush(answer)
-                    .addListener(ChannelFutureListener.CLOSE));
+            CompletableFuture<ByteBuf> reply = greeting.isLookup()
+                    ? all.lookups().answer()
+                    : all.lookups()
+                            .answer(
+                                    context.receivers()
+                                            .of(new GroupId(greeting.receiver().value())),
+                                    question);
+            reply.thenAccept(answer -> ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE));
             return;
         }
         if (refusal == null) {

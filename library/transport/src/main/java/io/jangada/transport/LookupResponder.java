@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.api.RaftNode;
+import io.jangada.api.spi.MessageReceiver;
 import io.jangada.transport.wire.GreetingAnswer;
 import io.jangada.transport.wire.MembersAnswer;
 import io.jangada.transport.wire.RefusalReason;
@@ -11,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of {@link MemberLookup}. Thread-safe. */
+/** Answers the requests of {@link MemberLookup}, and the questions of {@link TcpTransport#ask}. Thread-safe. */
 final class LookupResponder {
     private final TransportConfig config;
     private volatile @Nullable RaftNode<?> node;
@@ -43,6 +44,16 @@ final class LookupResponder {
                                 .encode()))
                 .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionally(failure -> refusal("has no leader that confirms its members"));
+    }
+
+    /** Returns the answer of a receiver to a question. The future never fails. */
+    CompletableFuture<ByteBuf> answer(@Nullable MessageReceiver receiver, byte[] question) {
+        return receiver == null
+                ? CompletableFuture.completedFuture(refusal("has not started the group"))
+                : receiver.answer(question)
+                        .thenApply(bytes -> Unpooled.wrappedBuffer(
+                                GreetingAnswer.accepted(config.incarnation()).encode(), bytes))
+                        .exceptionally(failure -> refusal("cannot answer; see its log"));
     }
 
     private ByteBuf refusal(String why) {

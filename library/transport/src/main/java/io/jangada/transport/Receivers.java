@@ -58,6 +58,11 @@ final class Receivers {
         }
     }
 
+    @Nullable
+    MessageReceiver of(GroupId group) {
+        return byGroup.get(group);
+    }
+
     Collection<MessageReceiver> all() {
         return byGroup.values();
     }

@@ -15,6 +15,7 @@ import io.jangada.transport.address.AddressLookup;
 import io.jangada.transport.wire.OutgoingFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class TcpTransport implements Transport {
     private final Peers peers;
     private final IncomingConnections incoming;
     private final InetSocketAddress localAddress;
+    private final Questions questions;
     private final long startNanos = System.nanoTime();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -48,6 +50,7 @@ public final class TcpTransport implements Transport {
         this.peers = peers;
         this.incoming = incoming;
         this.localAddress = localAddress;
+        this.questions = new Questions(context, context.config().addressForPeers(localAddress));
     }
 
     /**
@@ -229,6 +232,11 @@ public final class TcpTransport implements Transport {
         link.send(frame);
     }
 
+    @Override
+    public CompletableFuture<byte[]> ask(GroupId group, String address, byte[] question) {
+        return questions.ask(group, address, question);
+    }
+
     private void dropUnencodable(GroupId group, Message message, IllegalArgumentException why) {
         context.counters().droppedTooLarge.increment();
         context.throttle()
@@ -277,6 +285,7 @@ public final class TcpTransport implements Transport {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
+            questions.close();
             peers.close();
             context.close();
         }

@@ -20,14 +20,14 @@ final class TlsEndpoint implements AutoCloseable {
     /** The time for the last bytes of a connection that is being closed. */
     private static final long CLOSE_MILLIS = 1_000;
 
-    private final boolean acceptsPlainText;
+    private final PeerTls settings;
     private final PeerCredentials credentials;
     private final PeerCertificates certificates;
     private final int handshakeTimeoutMillis;
     private final ThreadPoolExecutor executor;
 
     private TlsEndpoint(PeerTls settings, TransportConfig config, MemberDirectory directory) throws IOException {
-        this.acceptsPlainText = settings.acceptsPlainText();
+        this.settings = settings;
         this.credentials = settings.open();
         this.certificates = new PeerCertificates(credentials, settings, directory);
         this.handshakeTimeoutMillis = config.timing().handshakeTimeoutMillis();
@@ -50,7 +50,11 @@ final class TlsEndpoint implements AutoCloseable {
 
     /** Returns whether this node also talks to nodes that do not use TLS. */
     boolean acceptsPlainText() {
-        return acceptsPlainText;
+        return settings.acceptsPlainText();
+    }
+
+    byte[] run(BlockingExchange exchange, byte[] request) throws IOException {
+        return exchange.run(request, settings, credentials);
     }
 
     /** Returns the rules for the certificates of other nodes. */

@@ -5,6 +5,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** A receiver that handles the messages itself, and passes all other calls to another receiver. */
 @ReadsExtensions
@@ -53,5 +54,10 @@ public abstract class ForwardingReceiver implements MessageReceiver {
     @Override
     public void notSent(Message message) {
         receiver.notSent(Extensions.formFor(receiver, message));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answer(byte[] question) {
+        return receiver.answer(question);
     }
 }

@@ -4,6 +4,7 @@ import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Receives the messages of one group from a {@link Transport}, on the threads of the transport. Never blocks. */
 public interface MessageReceiver {
@@ -69,4 +70,9 @@ public interface MessageReceiver {
      * {@link #peerConnected(NodeId, long, Set)}.
      */
     default void peerReadsWitnesses(NodeId peer, boolean reads) {}
+
+    /** Answers a question of {@link Transport#ask}. The future fails if the node cannot answer. */
+    default CompletableFuture<byte[]> answer(byte[] question) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("it answers no questions"));
+    }
 }

@@ -4,6 +4,7 @@ import io.jangada.api.GroupId;
 import io.jangada.api.MetricsListener;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Membership;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends messages between nodes. The groups of a process share one transport.
@@ -42,6 +43,18 @@ public interface Transport extends AutoCloseable {
      * </ul>
      */
     void members(GroupId group, Membership membership);
+
+    /**
+     * Passes a question to {@link MessageReceiver#answer} of the node at an address, whatever its ids are. Returns at
+     * once. The future must end within a few seconds. Only a list of members without ids and the detection of a split
+     * brain need this method; the default fails.
+     *
+     * @param address {@code host:port}
+     */
+    default CompletableFuture<byte[]> ask(GroupId group, String address, byte[] question) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("the custom transport does not implement Transport.ask"));
+    }
 
     /** Calls {@link MetricsListener#trafficMeasured} if this transport counts its traffic. Must not block. */
     default void reportTraffic(MetricsListener listener) {}

@@ -1,12 +1,12 @@
 package io.jangada.core.membership;
 
-import java.util.function.LongFunction;
+import io.jangada.core.message.HistoryNotice.Stage;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
-import io.jangada.core.quorum.Quorum;
 import io.jangada.core.model.ReplicaIncarnation;
-import io.jangada.core.message.HistoryNotice.Stage;
+import io.jangada.core.quorum.Quorum;
+import java.util.function.LongFunction;
 
 /**
  * The evidence that a log belongs to one group, and the rule that compares two logs.
@@ -16,7 +16,11 @@ import io.jangada.core.message.HistoryNotice.Stage;
  */
 public record Lineage(Stage stage, MembershipAt latest) {
     /** The result of a comparison. */
-    public enum Relation { SAME, OTHER, UNKNOWN }
+    public enum Relation {
+        SAME,
+        OTHER,
+        UNKNOWN
+    }
 
     /** Returns the lineage of a log. The function returns the membership in force at an index. */
     public static Lineage of(LongFunction<MembershipAt> at, long snapshotIndex, long commitIndex, long lastIndex) {
@@ -30,7 +34,8 @@ public record Lineage(Stage stage, MembershipAt latest) {
         } else if (identity == 0 || committed.membership().identity() == 0) {
             return new Lineage(Stage.STARTED, latest);
         }
-        boolean seeded = snapshotIndex > 0 && first.index() == 0 && first.membership().identity() == identity;
+        boolean seeded =
+                snapshotIndex > 0 && first.index() == 0 && first.membership().identity() == identity;
         return new Lineage(seeded ? Stage.SEEDED : Stage.IDENTIFIED, latest);
     }
 
@@ -65,13 +70,16 @@ public record Lineage(Stage stage, MembershipAt latest) {
             if (folderOf(node) != 0 && other.folderOf(node) != 0) {
                 boolean equal = folderOf(node) == other.folderOf(node);
                 shares |= equal;
-                contradicts |= !equal && members().isVoter(node) && other.members().isVoter(node);
+                contradicts |=
+                        !equal && members().isVoter(node) && other.members().isVoter(node);
             }
         }
         if (identity() != 0 && identity() == other.identity()) {
             // Two starts from one backup have one identity. In a later membership, an id can have a new folder.
             return contradicts && latest.index() == other.latest.index() ? Relation.OTHER : Relation.SAME;
-        } else if (contradicts || stage == Stage.SEEDED || other.stage == Stage.SEEDED
+        } else if (contradicts
+                || stage == Stage.SEEDED
+                || other.stage == Stage.SEEDED
                 || (hasFinalIdentity() && other.hasFinalIdentity())) {
             return Relation.OTHER;
         }

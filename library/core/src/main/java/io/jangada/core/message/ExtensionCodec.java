@@ -1,13 +1,13 @@
 package io.jangada.core.message;
 
-import java.util.Arrays;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.MembershipAt;
 import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.jangada.core.message;
 
-import java.util.List;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
+import java.util.List;
 
 /**
  * Shows to which group the log of the sender belongs. Indexes and terms cannot show that, because each group counts

@@ -33,9 +33,10 @@ import java.util.TreeMap;
  *       not an initial member: the group may have grown from this node alone.
  * </ul>
  *
- * A node that has only an initial state also waits and can be rejected, because an erased member loads that state again. The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation. It is
- * also off if damage has emptied the log: such a node votes as if it still had its entries (decision 0014), and a peer
- * that lags behind its addition would reject it.
+ * A node that has only an initial state also waits and can be rejected, because an erased member loads that state
+ * again. The latest answer of each peer counts. The check ends with the first entry, and is off without an incarnation.
+ * It is also off if damage has emptied the log: such a node votes as if it still had its entries (decision 0014), and a
+ * peer that lags behind its addition would reject it.
  */
 final class FoundingCheck {
     private static final long INTERVAL_NANOS = 1_000_000_000;
@@ -75,7 +76,7 @@ final class FoundingCheck {
 
     private boolean applies() {
         return (context.log.lastIndex() == 0 || hasOnlyInitialState())
- && !context.damage.lacksAcknowledged()
+                && !context.damage.lacksAcknowledged()
                 && context.config.options().incarnation() != 0
                 && !context.membership().isNone();
     }

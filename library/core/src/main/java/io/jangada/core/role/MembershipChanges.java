@@ -61,14 +61,16 @@ final class MembershipChanges {
     }
 
     /**
-     * Gives a new group its identity, or at least its known incarnations, before its first command. Otherwise a node that was stopped soon after its first
-     * start could join another group unnoticed. The voters stay the same, so no committed entry of this term is needed.
+     * Gives a new group its identity, or at least its known incarnations, before its first command. Otherwise a node
+     * that was stopped soon after its first start could join another group unnoticed. The voters stay the same, so no
+     * committed entry of this term is needed.
      */
     void identifyGroup() {
         Membership current = context.membership();
         Membership completed = withIncarnations(current);
         boolean isNew = current.identity() == 0 && completed.identity() != 0;
-        boolean needsEvidence = current.identity() != 0 && context.config.options().incarnation() != 0;
+        boolean needsEvidence =
+                current.identity() != 0 && context.config.options().incarnation() != 0;
         for (NodeId node : context.others()) {
             needsEvidence |= context.histories.isChecked(node);
         }
@@ -313,7 +315,8 @@ final class MembershipChanges {
 
     /** A connection alone proves nothing: its node may have been rejected, or belong to another group. */
     private boolean hasJoined(NodeId node) {
-        return replicator.matchIndex(node) > 0 || (context.membership().isVoter(node) && context.histories.startsAlike(node));
+        return replicator.matchIndex(node) > 0
+                || (context.membership().isVoter(node) && context.histories.startsAlike(node));
     }
 
     private static boolean hasAllIncarnations(Membership membership) {

@@ -1,7 +1,5 @@
 package io.jangada.core.role;
 
-import io.jangada.core.model.Entry;
-import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.election.VoteRules;
 import io.jangada.core.message.AppendResponse;
 import io.jangada.core.message.ChangeRequest;
@@ -11,7 +9,9 @@ import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.SnapshotResponse;
 import io.jangada.core.message.VoteRequest;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;

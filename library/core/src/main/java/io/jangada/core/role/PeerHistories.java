@@ -1,24 +1,24 @@
 package io.jangada.core.role;
 
-import io.jangada.core.step.Event;
+import io.jangada.core.log.RaftLog;
+import io.jangada.core.membership.Lineage;
+import io.jangada.core.membership.Lineage.Relation;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
-import java.util.HashMap;
 import io.jangada.core.message.HistoryNotice;
-import io.jangada.core.membership.Lineage;
-import java.util.Map;
-import io.jangada.core.model.MembershipAt;
 import io.jangada.core.message.Message;
-import io.jangada.core.model.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.jangada.core.model.PeerFeature;
 import io.jangada.core.message.PreVoteRequest;
-import io.jangada.core.log.RaftLog;
 import io.jangada.core.message.RemovalReport;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.VoteRequest;
-import io.jangada.core.membership.Lineage.Relation;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.core.step.Event;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the logs of different groups apart. Equal index and term mean equal state only within one group (§5.3). So a
@@ -28,18 +28,27 @@ import io.jangada.core.membership.Lineage.Relation;
  * node drops it and asks the sender. Peers without {@link PeerFeature#HISTORIES} are not checked.
  */
 final class PeerHistories {
+    /** A custom transport can report all features for an older peer. Such a peer answers only the other query. */
+    private static final int MAX_IGNORED = 5;
+
     private final Context context;
     private final Map<NodeId, Evidence> peers = new HashMap<>();
     private MembershipAt announced;
 
     private static final class Evidence {
         /** The latest notice, until it has proven the same group. */
-        @Nullable Lineage claimed;
+        @Nullable
+        Lineage claimed;
 
         boolean proven;
 
         /** True if this node has reached the peer, so that the transport has reported its features. */
         boolean reached;
+
+        boolean asked;
+
+        /** The number of questions that the peer has received without sending a notice; −1 after its first notice. */
+        int ignored;
 
         boolean warned;
         long nextQuestionNanos;
@@ -67,8 +76,9 @@ final class PeerHistories {
 
     /** Returns whether this node and a peer exchange notices. */
     boolean isChecked(NodeId node) {
+        int ignored = of(node).ignored;
         return context.config.options().incarnation() != 0
-                && (context.features().has(node, PeerFeature.HISTORIES) || of(node).claimed != null);
+                && (ignored < 0 || (ignored < MAX_IGNORED && context.features().has(node, PeerFeature.HISTORIES)));
     }
 
     void observe(Event event) {
@@ -111,18 +121,24 @@ final class PeerHistories {
         if (message instanceof HistoryNotice notice) {
             Evidence peer = of(notice.from());
             peer.claimed = new Lineage(notice.stage(), notice.latest());
+            peer.ignored = -1;
             peer.warned &= !isProven(peer);
             if (notice.asks()) {
                 send(notice.from(), false);
             }
             return true;
         } else if (message instanceof FoundingReport) {
-            of(message.from()).reached = true;
+            Evidence peer = of(message.from());
+            peer.reached = true;
+            peer.ignored += peer.asked && peer.ignored >= 0 ? 1 : 0;
+            peer.asked = false;
         } else if (message instanceof RepairResponse || message instanceof RemovalReport) {
             Lineage claimed = of(message.from()).claimed;
             return claimed != null && own().relationTo(claimed) == Relation.OTHER && !accepts(message.from());
         }
-        return (SenderFilter.isFromLeader(message) || message instanceof VoteRequest || message instanceof PreVoteRequest)
+        return (SenderFilter.isFromLeader(message)
+                        || message instanceof VoteRequest
+                        || message instanceof PreVoteRequest)
                 && !accepts(message.from());
     }
 
@@ -165,8 +181,10 @@ final class PeerHistories {
             peer.nextQuestionNanos = context.now() + context.config.timing().heartbeatIntervalNanos() / 2;
             if (isChecked(node)) {
                 send(node, true);
-            } else {
+            }
+            if (peer.ignored >= 0) {
                 // A custom transport need not report connections. All releases answer this query.
+                peer.asked = true;
                 context.out().send(new FoundingQuery(context.self(), node));
             }
         }
@@ -175,10 +193,12 @@ final class PeerHistories {
     private void warn(NodeId node, Evidence peer, Lineage claimed) {
         if (!peer.warned) {
             peer.warned = true;
-            context.out().warn("node " + node + " is ignored: its group " + claimed.members().members()
-                    + " and the group " + context.membership().members() + " of this node were bootstrapped"
-                    + " separately, or from different initial states. Choose the group that continues. Stop the"
-                    + " nodes of the other one, move their data away, and start them without it");
+            context.out()
+                    .warn("node " + node + " is ignored: its group "
+                            + claimed.members().members()
+                            + " and the group " + context.membership().members() + " of this node were bootstrapped"
+                            + " separately, or from different initial states. Choose the group that continues. Stop the"
+                            + " nodes of the other one, move their data away, and start them without it");
         }
     }
 
@@ -191,7 +211,9 @@ final class PeerHistories {
             return true;
         }
         Lineage claimed = of(node).claimed;
-        return claimed != null && claimed.stage() == own().stage() && claimed.latest().index() == 0
+        return claimed != null
+                && claimed.stage() == own().stage()
+                && claimed.latest().index() == 0
                 && own().relationTo(claimed) != Relation.OTHER
                 && claimed.members().members().equals(context.membership().members());
     }

@@ -1,6 +1,5 @@
 package io.jangada.core.role;
 
-import java.util.function.Predicate;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -10,6 +9,7 @@ import io.jangada.core.step.Event;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The incarnations with which other nodes have connected. An incarnation is the random number of a data folder; 0 means

@@ -88,7 +88,7 @@ public final class Roles {
                 && (removal.receiveFromHost(message)
                         || !context.replicas.accepts(received, onReplaced)
                         || context.histories.receive(message)
- || removal.receive(message)
+                        || removal.receive(message)
                         || founding.receive(message));
         if (!handled && gate.receive(message)) {
             removal.observe(message);
@@ -152,14 +152,17 @@ public final class Roles {
 
     /**
      * Returns the membership in force, with the members after gaps of a damaged log as learners. It has an identity
-     * only if that is committed: a later leader can commit another one, whose nodes would refuse this node. The same holds for a new member that has not reached its addition, because a recovery changes the identity.
+     * only if that is committed: a later leader can commit another one, whose nodes would refuse this node. The same
+     * holds for a new member that has not reached its addition, because a recovery changes the identity.
      */
     public Membership knownMembership() {
         Membership known = removal.addSuccessorsTo(context.damage.knownMembership());
         // A leader appends a membership only after the previous one is committed.
         long committed =
                 Math.max(context.log.commitIndex(), context.memberships.latest().index() - 1);
-        if (known.isMember(context.self()) && known.identity() == context.memberships.at(committed).membership().identity()) {
+        if (known.isMember(context.self())
+                && known.identity()
+                        == context.memberships.at(committed).membership().identity()) {
             return known;
         }
         return new Membership(known.voters(), known.learners(), known.outgoing(), known.promotions(), known.info());

@@ -1,12 +1,11 @@
 package io.jangada.core.step;
 
-import io.jangada.core.model.Membership;
-import org.jspecify.annotations.Nullable;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.SnapshotOutcome;
 import io.jangada.core.message.SnapshotRequest;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
@@ -14,6 +13,7 @@ import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.model.SpaceLevel;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** An event on this node, caused by its clock, disk, clients or connections. */
 public sealed interface Event {

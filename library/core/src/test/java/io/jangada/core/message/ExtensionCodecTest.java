@@ -6,6 +6,7 @@ import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.model.ChangeRefusal;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import java.lang.reflect.Proxy;
@@ -60,6 +61,18 @@ class ExtensionCodecTest {
                         new MovedNotice(A, B, Membership.ofVoters(NodeId.of(3))),
                         new ForwardRequest(A, B, 0, -1, MembershipCodec.encode(Membership.ofVoters(NodeId.of(3)))),
                         "MovedNotice [3]"),
+                new Sample(
+                        new HistoryNotice(
+                                A, B, HistoryNotice.Stage.SEEDED, new MembershipAt(258, Membership.NONE), true),
+                        new ForwardRequest(
+                                A,
+                                B,
+                                0,
+                                -3,
+                                HexFormat.of()
+                                        .parseHex("0100000000000000030000000000000102"
+                                                + HexFormat.of().formatHex(MembershipCodec.encode(Membership.NONE)))),
+                        "HistoryNotice SEEDED, membership 258, asks"),
                 new Sample(new ReplicaNotice(A, B), new ReadIndexRequest(A, B, 0, -2), "ReplicaNotice"),
                 new Sample(
                         new HostHeartbeat(A, B, 258, -3, null),

@@ -1,6 +1,5 @@
 package io.jangada.node.host;
 
-import io.jangada.core.message.HistoryNotice;
 import io.jangada.api.GroupId;
 import io.jangada.api.internal.Extensions;
 import io.jangada.api.internal.ForwardingReceiver;
@@ -10,6 +9,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.message.ExtensionCodec;
 import io.jangada.core.message.FoundingQuery;
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MovedNotice;
 import io.jangada.core.message.RemovalReport;
@@ -22,6 +22,7 @@ import io.jangada.node.loop.LoopReports;
 import io.jangada.node.loop.LoopTimers;
 import io.jangada.node.memory.HostMemory;
 import io.jangada.node.request.Inbox;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The view of one group on a {@link io.jangada.node.SharedTransport}. Drops the messages of unrelated groups with the
@@ -87,7 +88,8 @@ public final class GroupTransport implements Transport {
      * later members, whose rows it may not have; the core checks them.
      */
     private boolean isForOutsiders(Message message) {
-        return message instanceof FoundingQuery || message instanceof HistoryNotice
+        return message instanceof FoundingQuery
+                || message instanceof HistoryNotice
                 || (message instanceof RemovalReport && !contacts.membership().isMember(message.from()));
     }
 
@@ -99,6 +101,11 @@ public final class GroupTransport implements Transport {
     @Override
     public void members(GroupId group, Membership membership) {
         members.update(id, membership);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(GroupId group, String address, byte[] question) {
+        return transport.ask(group, address, question);
     }
 
     @Override

@@ -11,10 +11,12 @@ import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.node.apply.Applier;
+import io.jangada.node.bootstrap.InstanceReport;
 import io.jangada.node.disk.BackgroundWorker;
 import io.jangada.node.disk.Journal;
 import io.jangada.node.observe.Meters;
@@ -24,6 +26,7 @@ import io.jangada.node.request.Request;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +54,7 @@ public final class EffectExecutor<R> {
     private volatile long passedToApplier;
 
     private boolean identityIsUncommitted;
+    private Map<NodeId, String> newAddresses = Map.of();
     private Outbox outbox = new Outbox();
     private BiConsumer<String, Throwable> onFailure = (what, cause) -> {};
 
@@ -191,7 +195,19 @@ public final class EffectExecutor<R> {
         identityIsUncommitted =
                 members.identity() != raft.status().currentMembership().identity();
         if (!members.isNone()) {
-            transport.members(group, members);
+            transport.members(
+                    group,
+                    newAddresses.isEmpty()
+                            ? members
+                            : InstanceReport.withAddresses(members, newAddresses::getOrDefault));
+        }
+    }
+
+    /** Makes the transport use these addresses in place of those in the membership. */
+    void connectTo(Map<NodeId, String> addresses) {
+        if (!addresses.equals(newAddresses)) {
+            newAddresses = addresses;
+            connectToMembers();
         }
     }
 

@@ -10,10 +10,11 @@ import io.jangada.core.model.PeerFeature;
 import io.jangada.core.step.Event;
 import io.jangada.node.request.Inbox;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Passes the calls of the transport to the inbox of a node, and decodes the base forms of extension messages. */
 @ReadsExtensions
-public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageReceiver {
+public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey) implements MessageReceiver {
     @Override
     public void receive(Message message) {
         exit.heard(message.from());
@@ -65,5 +66,10 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit) implements MessageR
         if (RequestSubmitter.isRequestOrAnswer(ExtensionCodec.decode(message))) {
             inbox.report(new Inbox.NotSent(message));
         }
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answer(byte[] question) {
+        return survey.answer(question);
     }
 }

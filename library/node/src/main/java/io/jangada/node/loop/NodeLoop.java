@@ -21,6 +21,7 @@ import io.jangada.node.NodeConfig;
 import io.jangada.node.Worker;
 import io.jangada.node.apply.Applier;
 import io.jangada.node.apply.CallWatchdog;
+import io.jangada.node.bootstrap.SurveySetup;
 import io.jangada.node.observe.DiskHealth;
 import io.jangada.node.observe.PublishedStatus;
 import io.jangada.node.request.Failure;
@@ -70,6 +71,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     private final NodeConfig initialConfig;
     private final TimeEntries times;
     private final BlockedLeader blocked;
+    public final PeerSurvey survey;
     private @Nullable RestoreSteps restore;
     private volatile @Nullable Failure failure;
     /** The status after the latest step. */
@@ -95,7 +97,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             LoopMeter meter,
             LoopTimers timers,
             Executor callbacks,
-            Clock clock) {
+            Clock clock,
+            @Nullable SurveySetup setup) {
         this.raft = raft;
         this.inbox = inbox;
         this.requests = requests;
@@ -106,6 +109,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.timers = timers;
         this.clock = clock;
         this.raftStatus = raft.status();
+        this.survey = new PeerSurvey(setup, config, raft, this, inbox, executor, clock);
         this.disk = new DiskHealth(raftStatus.self());
         this.status = new PublishedStatus(statusOf(Health.RUNNING), applier::appliedIndex, disk::status, callbacks);
         this.submitter = new RequestSubmitter<>(config, this, inbox, requests, executor, applier, disk, meter, clock);
@@ -119,7 +123,14 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         Failure why = failure;
         Throwable cause = why == null ? null : why.cause();
         return new NodeStatus(
-                health, raftStatus, applier.appliedIndex(), cause, disk.status(), raft.isRemoved(), raft.rejectedBy());
+                health,
+                raftStatus,
+                applier.appliedIndex(),
+                cause,
+                disk.status(),
+                raft.isRemoved(),
+                raft.rejectedBy(),
+                survey.waitingFor());
     }
 
     /** Returns the status after the latest step, with its listeners. Thread-safe. */
@@ -243,7 +254,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     private void runChecks(long startNanos) {
-        if (timers.isTickDue(raftStatus, startNanos)) {
+        long surveyNanos = survey.check(startNanos);
+        if (!survey.delaysElection() && timers.isTickDue(raftStatus, startNanos)) {
             step(TICK);
         }
         long nowNanos = clock.nanoTime();
@@ -266,8 +278,9 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         checkedAtNanos = nowNanos;
         coreDeadlineNanos = raft.nextDeadline();
         dueNanos = Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
-        dueNanos = Math.min(dueNanos, Math.min(timers.deadlineNanos(raftStatus), requests.nextDeadline(nowNanos)));
-        dueNanos = Math.min(dueNanos, timers.beforeWaiting(nowNanos));
+        long tickNanos = survey.delaysElection() ? Long.MAX_VALUE : timers.deadlineNanos(raftStatus);
+        dueNanos = Math.min(dueNanos, Math.min(tickNanos, requests.nextDeadline(nowNanos)));
+        dueNanos = Math.min(dueNanos, Math.min(surveyNanos, timers.beforeWaiting(nowNanos)));
     }
 
     private void advanceRestore() {
@@ -302,6 +315,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
                 configure(changed.config());
             } else if (report instanceof Inbox.ReplaceBy replacement) {
                 StateReplacement.run(replacement.stored(), this);
+            } else if (report instanceof Inbox.Task task) {
+                task.work().run();
             } else if (report instanceof Inbox.Connected connected) {
                 submitter.connected(connected.peer());
             } else if (report instanceof Inbox.NotSent notSent) {
@@ -330,8 +345,12 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         }
     }
 
+    void publishStatus() {
+        status.update(statusOf(failure == null ? Health.RUNNING : Health.FAILED));
+    }
+
     private void publishDiskStatus() {
-        status.update(statusOf(Health.RUNNING));
+        publishStatus();
         reports.diskChanged(disk.status());
     }
 
@@ -418,7 +437,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         }
     }
 
-    private void fail(String what, Throwable cause) {
+    void fail(String what, Throwable cause) {
         if (failure != null) {
             return;
         }

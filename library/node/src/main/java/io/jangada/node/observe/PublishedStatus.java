@@ -49,7 +49,8 @@ public final class PublishedStatus {
                 status.failure(),
                 measured,
                 status.removed(),
-                status.rejectedBy());
+                status.rejectedBy(),
+                status.waitingFor());
     }
 
     /** Records a step that concerns no listener. Only for the thread of the loop. */

@@ -60,6 +60,9 @@ public final class Inbox<R> {
     /** The user has changed settings. */
     public record Reconfigured(NodeConfig config) implements Report {}
 
+    /** Work that needs the thread of the loop. */
+    public record Task(Runnable work) implements Report {}
+
     /** The worker cannot continue, so the node fails. */
     public record Failed(String what, Throwable cause) implements Report {}
 

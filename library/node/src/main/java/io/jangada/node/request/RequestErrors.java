@@ -56,7 +56,11 @@ public final class RequestErrors {
             return "node " + status.self() + " knows no leader, and is not among the last members that it knows, "
                     + otherMembers(status) + ". Use one of them, or wait until a leader has updated this node";
         }
-        return null;
+        return status.leader().isNone() && known.isNone()
+                ? "node " + status.self()
+                        + " belongs to no group yet. With members(), its log and status().waitingFor() have the"
+                        + " reason. With join(), add it to the group"
+                : null;
     }
 
     public static String removed(RaftStatus status) {

@@ -258,7 +258,7 @@ class ReturningReplicasTest {
         hosts.pass(2_000);
         assertThat(done).isNotDone();
         assertThat(status(3).currentMembership().infoOf(NodeId.of(2)).incarnation())
-                .isEqualTo(2);
+                .isZero();
 
         hosts.announce(3, Set.of(PeerFeature.values()));
         hosts.pass(1_000);

@@ -45,7 +45,7 @@ public record Announcement(Set<PeerFeature> features, boolean extensible, Map<Gr
             case BATCHES -> "batches";
             case REPLICAS -> "replicas";
             case APPLIED_INDEX -> "applied";
- case HISTORIES -> "histories";
+            case HISTORIES -> "histories";
         };
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.transport.wire;
 
-import io.jangada.core.message.HistoryNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.api.spi.EntryFormatException;
 import io.jangada.core.message.AppendRequest;
@@ -16,6 +15,7 @@ import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MovedNotice;
@@ -198,7 +198,7 @@ public final class FrameDecoder {
             case TRANSFER_NOTICE -> new TransferNotice(from, to);
             case HOST_HEARTBEAT -> hostHeartbeat(body);
             case MOVED_NOTICE -> movedNotice(body);
- case HISTORY_NOTICE -> historyNotice(body);
+            case HISTORY_NOTICE -> historyNotice(body);
         };
     }
 
@@ -206,7 +206,8 @@ public final class FrameDecoder {
         try {
             boolean asks = flag(body);
             HistoryNotice.Stage stage = HistoryNotice.Stage.ofCode(body.get());
-            MembershipAt latest = new MembershipAt(body.getLong(), MembershipCodec.decode(bytes("membership", body, 0)));
+            MembershipAt latest =
+                    new MembershipAt(body.getLong(), MembershipCodec.decode(bytes("membership", body, 0)));
             return new HistoryNotice(from, to, stage, latest, asks);
         } catch (IllegalArgumentException e) {
             throw new MalformedFrameException("notice of a history: " + e.getMessage());

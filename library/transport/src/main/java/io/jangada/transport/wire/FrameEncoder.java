@@ -1,6 +1,5 @@
 package io.jangada.transport.wire;
 
-import io.jangada.core.message.HistoryNotice;
 import io.jangada.api.spi.EntryCodec;
 import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.AppendResponse;
@@ -14,6 +13,7 @@ import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MessageHandler;

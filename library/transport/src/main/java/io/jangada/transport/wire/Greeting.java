@@ -1,6 +1,7 @@
 package io.jangada.transport.wire;
 
 import io.jangada.api.ClusterId;
+import io.jangada.api.GroupId;
 import io.jangada.core.model.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,9 +33,25 @@ public record Greeting(
     /** The code of a look-up. It is no {@link ConnectionKind}, because no messages follow. */
     private static final int LOOKUP = 2;
 
+    private static final int QUESTION = 3;
+    private static final int MAX_QUESTION_BYTES = 64 << 10;
+
     /** Returns the greeting of a node that knows no ids yet, and asks for the members. */
     public static Greeting lookup(String address) {
         return new Greeting(LOOKUP, new ClusterId(0), NodeId.NONE, NodeId.NONE, 0, address);
+    }
+
+    /**
+     * Returns the greeting before a question. The fields of the receiver and the incarnation have its group and size.
+     */
+    public static Greeting question(GroupId group, int bytes, String address) {
+        return new Greeting(QUESTION, new ClusterId(0), NodeId.NONE, new NodeId(group.value()), bytes, address);
+    }
+
+    /** Returns the size of the question that follows this greeting; 0 if there is none, or if it is too large. */
+    public int questionBytes() {
+        boolean asks = kindCode == QUESTION && sender.isNone();
+        return asks && incarnation > 0 && incarnation <= MAX_QUESTION_BYTES ? (int) incarnation : 0;
     }
 
     /** Returns whether the dialer asks for a {@link MembersAnswer}. */

@@ -15,7 +15,8 @@ class AnnouncementTest {
 
     @Test
     void thisVersionAnnouncesAllFeatures() {
-        String text = "groups witnesses restores batches replicas applied extensible 1=7f 1a=ffffffffffffffff";
+        String text =
+                "groups witnesses restores batches replicas applied histories extensible 1=7f 1a=ffffffffffffffff";
         assertThat(Announcement.ofThisVersion(GROUPS).toText()).isEqualTo(text);
         assertThat(Announcement.ofText(text)).isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
@@ -33,7 +34,8 @@ class AnnouncementTest {
     @Test
     void theWordsOfLaterVersionsAreIgnored() {
         assertThat(Announcement.ofText(
-                        "groups witnesses restores batches replicas applied extensible later 1=7f 1a=ffffffffffffffff"))
+                        "groups witnesses restores batches replicas applied histories extensible later 1=7f"
+                                + " 1a=ffffffffffffffff"))
                 .isEqualTo(Announcement.ofThisVersion(GROUPS));
     }
 }

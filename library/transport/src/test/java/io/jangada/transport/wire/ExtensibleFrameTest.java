@@ -10,6 +10,7 @@ import io.jangada.core.message.FoundingReport;
 import io.jangada.core.message.FoundingReport.Finding;
 import io.jangada.core.message.GroupRow;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.HistoryNotice;
 import io.jangada.core.message.HostHeartbeat;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.MovedNotice;
@@ -20,6 +21,7 @@ import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.TransferNotice;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
 import io.jangada.core.model.NodeId;
 import java.io.ByteArrayOutputStream;
@@ -55,6 +57,12 @@ class ExtensibleFrameTest {
                 new Sample(new FoundingReport(A, B, Finding.REJECTED), 26, "02"),
                 new Sample(new ReplicaNotice(A, B), 27, ""),
                 new Sample(new TransferNotice(A, B), 28, ""),
+                new Sample(
+                        new HistoryNotice(
+                                A, B, HistoryNotice.Stage.SEEDED, new MembershipAt(258, Membership.NONE), true),
+                        31,
+                        "01 03 0000000000000102 %08x".formatted(NO_MEMBERS.length)
+                                + HexFormat.of().formatHex(NO_MEMBERS)),
                 new Sample(
                         new MovedNotice(A, B, Membership.NONE),
                         30,

@@ -1,0 +1,104 @@
+package io.jangada;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.SnapshotStore;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.SnapshotMeta;
+import io.jangada.node.LocalNode;
+import io.jangada.node.bootstrap.InstanceSettings;
+import io.jangada.node.bootstrap.SurveySetup;
+import io.jangada.storage.PortableSnapshot;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.file.FileNames;
+import io.jangada.storage.format.FolderIdentity;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a node with a {@link MemberList} its id, and each node the settings that it reports to other instances. */
+final class ListedStart {
+    private ListedStart() {}
+
+    /**
+     * Sets the id that the data folder has. A new folder gets a random one, and so is never taken for a lost member.
+     */
+    static void identify(
+            MemberList list, NodeSettings settings, StoreSettings stores, PeerSettings endpoint, long random)
+            throws IOException {
+        if (!settings.addresses.isEmpty() || settings.membership != null) {
+            throw new IllegalStateException(
+                    "Cannot combine members() with self(), peer(), join() or membership(), or start a builder twice."
+                            + " To name the address of this instance, use MemberList.self");
+        }
+        NodeId id = NodeId.of(Math.max(1, random >>> 1));
+        Disk folder = stores.folder(new StoreOwner(endpoint.cluster, id, GroupId.FIRST));
+        if (folder == null) {
+            throw new IllegalStateException("The data folder is missing. Set it with directory(path)");
+        } else if (folder.list().contains(FileNames.IDENTITY)) {
+            id = FolderIdentity.load(folder).owner().node();
+        }
+        String address = list.findSelf()
+                .orElseThrow(() ->
+                        new IOException("Cannot start this instance: its address is not in the list " + list.listed
+                                + ". Correct the list, or name the address with MemberList.self, or"
+                                + " jangada-group.self"));
+        settings.name(id, address);
+        settings.membership = Membership.NONE;
+        endpoint.identify(id, address);
+        endpoint.awaitsName = true;
+    }
+
+    /** Returns the ports with a transport that also has the settings for the questions to other instances. */
+    static LocalNode.Ports withSurvey(
+            LocalNode.Ports ports, NodeSettings settings, @Nullable Path initialState, Site site) throws IOException {
+        Map<NodeId, String> peers = new HashMap<>(settings.addresses);
+        peers.replaceAll((node, address) -> PeerSettings.normalized(address));
+        MemberList list = settings.list;
+        Path backup = list == null ? null : initialState;
+        InstanceSettings shown = new InstanceSettings(
+                site.owner().cluster().value(),
+                peers.getOrDefault(site.owner().node(), ""),
+                list == null ? new TreeSet<>(peers.values()) : list.listed,
+                list != null,
+                list == null ? new TreeSet<>() : list.removed,
+                settings.moved,
+                backup == null ? 0 : InitialState.identity(backup, Membership.NONE, site.owner()));
+        SurveySetup setup = new SurveySetup(
+                ports.transport(),
+                shown,
+                site instanceof HostSite,
+                peers,
+                text -> hostAndPort(text, site),
+                list == null ? "" : list.recovery,
+                backup == null
+                        ? null
+                        : members -> CompletableFuture.supplyAsync(
+                                () -> store(backup, members, ports.snapshots()), site::runInBackground));
+        return new LocalNode.Ports(ports.storage(), ports.snapshots(), setup, ports.clock());
+    }
+
+    private static String hostAndPort(String text, Site site) {
+        InetSocketAddress address = site.read(text);
+        return address == null ? "" : PeerSettings.normalized(address);
+    }
+
+    private static SnapshotMeta store(Path backup, Membership members, SnapshotStore snapshots) {
+        try (InputStream in = Files.newInputStream(backup)) {
+            PortableSnapshot source = PortableSnapshot.open(in);
+            return source.storeIn(
+                    snapshots, source.meta().index(), source.meta().term(), new MembershipAt(0, members));
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot start from " + backup + ": " + e.getMessage(), e);
+        }
+    }
+}

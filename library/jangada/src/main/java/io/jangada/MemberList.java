@@ -1,0 +1,114 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.transport.address.AddressText;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The addresses of the members of a group, the same on all instances. See {@link Jangada#members(MemberList)}.
+ *
+ * <pre>{@code
+ * MemberList.of(List.of("10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000")).removing(List.of("10.0.0.4:7000"))
+ * }</pre>
+ *
+ * <p>Each address has the form {@code host:port}; the order does not matter. Immutable.
+ */
+public final class MemberList {
+    private static final int MAX_ADDRESSES = 32;
+
+    final SortedSet<String> listed;
+    final SortedSet<String> removed;
+    final String recovery;
+    private final @Nullable String self;
+
+    private MemberList(SortedSet<String> listed, SortedSet<String> removed, @Nullable String self, String recovery) {
+        if (listed.isEmpty() || !Collections.disjoint(listed, removed)) {
+            throw new IllegalArgumentException(
+                    listed.isEmpty()
+                            ? "The list of members is empty. Name at least one address, as in 10.0.0.1:7000"
+                            : "Cannot remove " + removed + " while the list is " + listed
+                                    + ". Omit them from the list");
+        }
+        this.listed = listed;
+        this.removed = removed;
+        this.self = self;
+        this.recovery = recovery;
+    }
+
+    /** Returns a list with 1 to 32 addresses. */
+    public static MemberList of(Collection<String> addresses) {
+        return new MemberList(checked(addresses), new TreeSet<>(), null, "");
+    }
+
+    /** Returns a copy for the instance with this address. Without it, an instance finds the address of its machine. */
+    public MemberList self(String address) {
+        return new MemberList(listed, removed, checked(requireNonNull(address, "address")), recovery);
+    }
+
+    /**
+     * Returns a copy that removes the members at these addresses, which must not be in the list. The group refuses that
+     * while the remaining members have no quorum. No data is deleted.
+     */
+    public MemberList removing(Collection<String> addresses) {
+        return new MemberList(listed, checked(addresses), self, recovery);
+    }
+
+    /**
+     * Returns a copy with which one instance continues alone after the permanent loss of a quorum. <b>Commands that
+     * have not reached it are lost.</b> The other instances join it with empty data folders.
+     *
+     * @param code from {@link io.jangada.api.NodeStatus#waitingFor}. It works once, and only on that instance
+     */
+    public MemberList recovering(String code) {
+        if (!requireNonNull(code, "code").matches("[0-9a-f]{1,16}-[0-9]+")) {
+            throw new IllegalArgumentException("\"" + code
+                    + "\" is no recovery code. Copy it from the log of an instance that waits for a quorum");
+        }
+        return new MemberList(listed, removed, self, code);
+    }
+
+    /** Returns the addresses of the members, sorted. */
+    public List<String> addresses() {
+        return List.copyOf(listed);
+    }
+
+    /**
+     * Returns the address of this instance, if it is listed or removed. Without {@link #self}, blocks while a name that
+     * does not resolve could be that of this machine.
+     *
+     * @throws IOException if the thread is interrupted, or if several addresses belong to this machine
+     */
+    public Optional<String> findSelf() throws IOException {
+        List<String> all = Stream.concat(listed.stream(), removed.stream()).toList();
+        return self == null ? OwnAddress.find(all, listed) : Optional.of(self).filter(all::contains);
+    }
+
+    private static SortedSet<String> checked(Collection<String> addresses) {
+        SortedSet<String> all = new TreeSet<>();
+        for (String address : requireNonNull(addresses, "addresses")) {
+            if (!all.add(checked(requireNonNull(address, "addresses contains null"))) || all.size() > MAX_ADDRESSES) {
+                throw new IllegalArgumentException(
+                        "Cannot list " + address + ". Name each address once, and at most " + MAX_ADDRESSES);
+            }
+        }
+        return all;
+    }
+
+    private static String checked(String address) {
+        String text = PeerSettings.normalized(address.strip());
+        if (AddressText.parse(text) == null || text.matches("(0\\.0\\.0\\.0|\\[[0:]+]):.*|.*[,;].*|.{262,}")) {
+            throw new IllegalArgumentException("Other instances cannot connect to \"" + address
+                    + "\". Write one host and port in each address, as in 10.0.0.1:7000");
+        }
+        return text;
+    }
+}

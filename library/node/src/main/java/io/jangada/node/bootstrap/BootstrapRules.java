@@ -1,0 +1,277 @@
+package io.jangada.node.bootstrap;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the next step of an instance with a list of members, from one round of answers. The nodes of the library and
+ * the pods of the server share these rules:
+ *
+ * <ul>
+ *   <li>The first address bootstraps a group, and only if every address reports the same settings and no data. An
+ *       unreachable address may have the data.
+ *   <li>All other changes go through the leader, and so need a quorum.
+ *   <li>An empty data folder is a new member. It replaces the previous member at its address, whose votes are lost.
+ *   <li>A longer list adds members, and a shorter one removes none. So old and new lists never undo each other.
+ * </ul>
+ */
+public final class BootstrapRules {
+    /** The actions of an instance. */
+    public enum Action {
+        WAIT,
+        BOOTSTRAP,
+        REQUEST_CHANGE,
+        RECOVER,
+        NOTHING
+    }
+
+    /**
+     * An action and its reason.
+     *
+     * @param waitingFor continues the words "waits for"
+     * @param basis the report of the leader for a change; otherwise that of the instance itself
+     */
+    public record Decision(Action action, String waitingFor, InstanceReport basis) {}
+
+    private final InstanceReport own;
+    private final InstanceSettings settings;
+    private final SortedMap<String, InstanceReport> answers = new TreeMap<>();
+    private final SortedMap<String, String> problems = new TreeMap<>();
+
+    public BootstrapRules(InstanceReport own) {
+        this.own = own;
+        this.settings = own.settings();
+        answers.put(own.address(), own);
+    }
+
+    /** Records the answer from an address. An outdated DNS record can lead to another instance. */
+    public void answered(String address, InstanceReport report) {
+        if (report.settings().cluster() != settings.cluster()) {
+            problems.put(address, "it has another cluster id");
+        } else if (!report.address().equals(address)) {
+            problems.put(address, "it calls itself " + report.address());
+        } else if (!report.id().equals(own.id())) {
+            answers.put(address, report);
+        }
+    }
+
+    /** Records that an address has not answered. Some networks keep an instance from reaching its own address. */
+    public void failed(String address, String why) {
+        if (!address.equals(own.address())) {
+            problems.put(address, why);
+        }
+    }
+
+    /** Returns the addresses at which the members of this instance's group have answered. */
+    public Map<NodeId, String> memberAddresses() {
+        return survivorsOf(own)
+                .collect(Collectors.toMap(InstanceReport::id, InstanceReport::address, (one, copy) -> one));
+    }
+
+    private Stream<InstanceReport> survivorsOf(InstanceReport group) {
+        return answers.values().stream()
+                .filter(other -> !group.isOfOtherGroup(other) && group.members().isMember(other.id()));
+    }
+
+    /** Returns the members of a new group: all listed instances, or only this one after a recovery. */
+    public Membership firstMembers() {
+        SortedMap<NodeId, MemberInfo> voters = new TreeMap<>();
+        long identity = own.lineage().identity() + own.term();
+        for (String address : own.lineage().isEmpty() ? settings.named() : Set.of(own.address())) {
+            InstanceReport member = requireNonNull(answers.get(address));
+            voters.put(member.id(), MemberInfo.at(address).withIncarnation(member.incarnation()));
+            identity += member.incarnation();
+        }
+        return new Membership(List.copyOf(voters.keySet()), List.of(), List.of(), new TreeMap<>(), voters, identity);
+    }
+
+    /**
+     * Returns the next step.
+     *
+     * @param recovery the {@link InstanceReport#recoveryCode} that the operator has chosen, or ""
+     */
+    public Decision decide(String recovery) {
+        if (!own.equals(answers.get(own.address())) || problems.containsKey(own.address())) {
+            return waitFor("its own address, at which another instance answers. Correct the address, or stop that one");
+        }
+        List<InstanceReport> withData = answers.values().stream()
+                .filter(other -> !other.lineage().isEmpty())
+                .sorted(Comparator.comparing(InstanceReport::leads)
+                        .thenComparing(InstanceReport::serves)
+                        .thenComparingLong(InstanceReport::commitIndex)
+                        .thenComparingLong(InstanceReport::lastIndex)
+                        .reversed())
+                .toList();
+        if (withData.isEmpty()) {
+            return settings.leaves() ? new Decision(Action.NOTHING, "", own) : bootstrap();
+        }
+        InstanceReport best = withData.stream()
+                .filter(other -> !own.isOfOtherGroup(other))
+                .findFirst()
+                .orElseThrow();
+        for (InstanceReport other : withData) {
+            if (other.serves() && best.isOfOtherGroup(other) && (own.lineage().isEmpty() || !best.serves())) {
+                return waitFor("a choice between two groups: " + best.address() + " has " + best.describeGroup()
+                        + ", and " + other.address() + " serves " + other.describeGroup()
+                        + ". Stop the instances of the wrong group, move their data folders away, and start"
+                        + " them again");
+            }
+        }
+        return best.leads() ? follow(best) : withoutLeader(best, recovery);
+    }
+
+    private Decision bootstrap() {
+        for (String address : settings.named()) {
+            InstanceReport other = answers.get(address);
+            if (other == null) {
+                problems.putIfAbsent(address, "it has not answered");
+            } else if (!other.settings().listed()) {
+                problems.put(address, "it uses self and peer, not a list of members");
+            } else if (!other.settings().named().equals(settings.named())) {
+                problems.put(address, "it has the list " + other.settings().named());
+            } else if (other.settings().initialState() != settings.initialState()) {
+                problems.put(address, "it has another initial state");
+            }
+        }
+        if (!problems.isEmpty()) {
+            return waitFor("a group, or for all of " + settings.named() + " to report the same settings and no data"
+                    + details());
+        }
+        String first = settings.named().first();
+        return new Decision(
+                first.equals(own.address()) ? Action.BOOTSTRAP : Action.WAIT, first + " to bootstrap the group", own);
+    }
+
+    private Decision withoutLeader(InstanceReport best, String recovery) {
+        Membership members = best.members();
+        if (best.serves()
+                || Quorum.isMajority(members, node -> survivorsOf(best)
+                        .anyMatch(other -> other.id().equals(node)))) {
+            return hasMoved(own) ? waitForNewAddress(own) : waitFor("an answer of the leader" + details());
+        } else if (!own.lineage().isEmpty() && own.recoveryCode().equals(recovery)) {
+            return new Decision(Action.RECOVER, "its election as the only member", own);
+        }
+        answers.values().stream()
+                .filter(other -> !members.isMember(other.id()))
+                .forEach(other -> problems.put(other.address(), "it has no data of a member"));
+        return waitFor("a quorum of " + best.addresses(members::isVoter) + details()
+                + ". Only if their data is lost permanently, restart " + best.address() + " with the recovery code "
+                + best.recoveryCode()
+                + " (MemberList.recovering, or jangada-group.recover). That can lose the latest commands");
+    }
+
+    private Decision follow(InstanceReport leader) {
+        if (stepsFor(own, leader).isEmpty()) {
+            return settings.leaves()
+                    ? new Decision(Action.NOTHING, "", own)
+                    : hasMoved(leader)
+                            ? waitForNewAddress(leader)
+                            : waitFor("the state and the vote from the leader " + leader.address());
+        } else if (!leader.settings().listed()) {
+            return waitFor("the leader " + leader.address() + " to use a list of members, not self and peer");
+        }
+        String obstacle = settings.leaves() || leader.members().isMember(own.id()) ? null : obstacleToJoin(leader);
+        return obstacle != null
+                ? waitFor(obstacle)
+                : new Decision(
+                        Action.REQUEST_CHANGE,
+                        "the leader " + leader.address() + " to change the members" + details(),
+                        leader);
+    }
+
+    private @Nullable String obstacleToJoin(InstanceReport leader) {
+        List<NodeId> previous = leader.membersAt(own.address());
+        for (InstanceReport other : answers.values()) {
+            if (other.settings().removed().contains(own.address())) {
+                return "a change of the settings of " + other.address() + ", which remove this address";
+            } else if (previous.contains(other.id())) {
+                return "the member that had this address to change it to " + other.address();
+            }
+        }
+        SortedSet<String> voters = leader.addresses(leader.members()::isVoter);
+        voters.removeAll(settings.removed());
+        // A stranger with one wrong address does not list the other voters. A removed member has its old list.
+        boolean extendsList = own.lineage().isEmpty() && settings.named().containsAll(voters);
+        if (!previous.isEmpty()) {
+            return null;
+        } else if (!extendsList && !leader.settings().named().contains(own.address())) {
+            return "the leader " + leader.address() + " to list this address. Its list is "
+                    + leader.settings().named();
+        }
+        // The settings of an unreachable voter may have removed this address.
+        voters.removeAll(answers.keySet());
+        return voters.isEmpty()
+                ? null
+                : "the voters " + voters + details()
+                        + ". If they are lost, remove them (MemberList.removing, or jangada-group.remove)";
+    }
+
+    /** Returns the steps that give an instance the role of its settings. */
+    public static List<MembershipStep> stepsFor(InstanceReport asker, InstanceReport leader) {
+        Membership members = leader.members();
+        NodeId id = asker.id();
+        MemberInfo info = new MemberInfo(asker.address(), members.infoOf(id).priority(), asker.incarnation());
+        List<NodeId> leaving = new ArrayList<>(leader.membersAt(asker.address()));
+        List<MembershipStep> steps = new ArrayList<>();
+        if (!asker.settings().leaves() && members.isVoter(id)) {
+            boolean moves = asker.settings().moved() && !leaving.contains(id);
+            leaving.clear();
+            asker.settings().removed().forEach(address -> leaving.addAll(leader.membersAt(address)));
+            leaving.remove(id);
+            if (moves) {
+                steps.add(new MembershipStep.Describe(id, info));
+            }
+        } else if (!asker.settings().leaves()) {
+            NodeId voter = leaving.stream().filter(members::isVoter).findFirst().orElse(NodeId.NONE);
+            leaving.removeAll(List.of(id, voter));
+            if (!members.promotions().containsKey(id)) {
+                steps.add(
+                        voter.isNone()
+                                ? new MembershipStep.AddVoter(id, info)
+                                : new MembershipStep.Replace(id, info, voter));
+            }
+        }
+        leaving.forEach(node -> steps.add(new MembershipStep.Remove(node)));
+        return steps;
+    }
+
+    private boolean hasMoved(InstanceReport group) {
+        return !settings.moved()
+                && group.members().isMember(own.id())
+                && !group.membersAt(own.address()).contains(own.id());
+    }
+
+    private Decision waitForNewAddress(InstanceReport group) {
+        return waitFor("a confirmation of its new address: its data folder belongs to "
+                + group.members().infoOf(own.id()).address()
+                + ". If the member has moved, restart it with membersMoved(true), or jangada-group.moved=true");
+    }
+
+    private String details() {
+        return problems.isEmpty()
+                ? ""
+                : problems.entrySet().stream()
+                        .map(problem -> problem.getKey() + ": " + problem.getValue())
+                        .collect(Collectors.joining("; ", " (", ")"));
+    }
+
+    private Decision waitFor(String what) {
+        return new Decision(Action.WAIT, what, own);
+    }
+}
