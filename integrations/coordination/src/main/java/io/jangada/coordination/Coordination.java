@@ -2,6 +2,7 @@ package io.jangada.coordination;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
 import io.jangada.api.Timers;
 import io.jangada.api.error.RaftException;
@@ -9,6 +10,7 @@ import io.jangada.coordination.client.ClientLoop;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.client.GroupClient;
 import io.jangada.coordination.client.GroupLink;
+import io.jangada.coordination.client.RemoteLink;
 import io.jangada.coordination.state.GroupRequest;
 import io.jangada.coordination.state.StateLimits;
 import java.security.SecureRandom;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * Coordination coordination = Coordination.builder()
- *         .self(1, "10.0.0.1:7000").peer(2, "10.0.0.2:7000").peer(3, "10.0.0.3:7000")
+ *         .members("10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000")
  *         .directory(Path.of("coordination"))
  *         .start();
  * coordination.runOnOne("indexer", token -> index(token));
@@ -49,6 +51,7 @@ public final class Coordination implements AutoCloseable {
     final Instance instance;
     private final String name;
     private final @Nullable RaftNode<?> node;
+    private final boolean remote;
     private final Runnable closeParts;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -63,6 +66,7 @@ public final class Coordination implements AutoCloseable {
         this.instance = new Instance(new GroupClient(name, times, link, loop, new SecureRandom()::nextLong), times);
         this.name = name;
         this.node = node;
+        this.remote = link instanceof RemoteLink;
         this.closeParts = closeParts;
     }
 
@@ -171,7 +175,12 @@ public final class Coordination implements AutoCloseable {
     public CoordinationStatus status() {
         GroupClient.Figures now = instance.client.figures();
         String problem = now.problem();
-        if (problem != null && node != null && !node.status().rejectedBy().isNone()) {
+        NodeStatus member = node == null ? null : node.status();
+        if (member != null && member.failure() != null) {
+            problem = "The node of this member has failed: " + member.failure();
+        } else if (member != null && member.waitingFor() != null) {
+            problem = "This instance waits for " + member.waitingFor();
+        } else if (problem != null && member != null && !member.rejectedBy().isNone()) {
             problem = "The data folder of this member is empty, but the group exists without it."
                     + " Replace the member by one with a new id";
         }
@@ -184,7 +193,7 @@ public final class Coordination implements AutoCloseable {
      * not close it.
      */
     public Optional<RaftNode<?>> node() {
-        return Optional.ofNullable(node);
+        return remote ? Optional.empty() : Optional.ofNullable(node);
     }
 
     /**

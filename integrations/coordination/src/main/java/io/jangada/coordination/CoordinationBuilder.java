@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.Jangada;
 import io.jangada.LocalNetwork;
+import io.jangada.MemberList;
+import io.jangada.api.Witness;
 import io.jangada.coordination.client.ClientLoop;
 import io.jangada.coordination.client.ClientTimes;
 import io.jangada.coordination.client.GroupLink;
@@ -24,17 +26,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The settings of a {@link Coordination}. Choose one of three kinds of instance:
+ * The settings of a {@link Coordination}. Choose one of four kinds of instance:
  *
  * <ul>
- *   <li>a member of the group, with {@link #self}, {@link #peer} and {@link #directory},
+ *   <li>an instance with {@link #members(MemberList) members} and {@link #directory}, which is a member if it is in the
+ *       list, and otherwise a remote client,
+ *   <li>a member with an id, with {@link #self}, {@link #peer} and {@link #directory},
  *   <li>a remote client, with {@link #connectTo},
  *   <li>an instance without others, with {@link #alone}.
  * </ul>
@@ -42,12 +49,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class CoordinationBuilder {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
     /** Clients of other groups that use a {@link RemoteServer} are refused. */
     private static final String GROUP = "coordination";
 
     private final List<Consumer<Jangada<?>>> nodeSettings = new ArrayList<>();
     private List<String> servers = List.of();
     private boolean alone;
+    private @Nullable MemberList members;
+    private int clientPortOffset = 100;
     private @Nullable String clientAddress;
     private @Nullable RemoteTls clientTls;
     private @Nullable String instanceName;
@@ -55,6 +66,31 @@ public final class CoordinationBuilder {
     private Duration requestTimeout = Duration.ofSeconds(10);
 
     CoordinationBuilder() {}
+
+    /**
+     * Sets the addresses of the members, the same on all instances. They form and heal their group as
+     * {@link Jangada#members(MemberList)} describes. An instance outside the list is a remote client; see
+     * {@link #clientPortOffset}.
+     */
+    public CoordinationBuilder members(MemberList list) {
+        members = requireNonNull(list, "list");
+        return this;
+    }
+
+    /** Calls {@link #members(MemberList)} with these addresses. */
+    public CoordinationBuilder members(String... addresses) {
+        return members(MemberList.of(Arrays.asList(requireNonNull(addresses, "addresses"))));
+    }
+
+    /**
+     * Sets the distance from each port in the list of members to the port at which that member accepts remote clients.
+     * The default is 100; 0 accepts none. {@link #serveClients} and {@link #connectTo} replace these addresses. Members
+     * with TLS open this port only if they have {@link #clientTls} too.
+     */
+    public CoordinationBuilder clientPortOffset(int offset) {
+        clientPortOffset = offset;
+        return this;
+    }
 
     /** Sets the id of this member, and the {@code host:port} at which the other members reach it. */
     public CoordinationBuilder self(long id, String address) {
@@ -68,7 +104,7 @@ public final class CoordinationBuilder {
         return node(node -> node.peer(id, address));
     }
 
-    /** Sets the data folder of this member. It must survive restarts. */
+    /** Sets the data folder of this member. A quorum of the folders must survive. */
     public CoordinationBuilder directory(Path path) {
         requireNonNull(path, "path");
         return node(node -> node.directory(path));
@@ -151,14 +187,33 @@ public final class CoordinationBuilder {
      * @throws IllegalStateException if the settings are those of no kind of instance, or of two
      */
     public Coordination start() throws IOException {
-        if (Stream.of(alone, !servers.isEmpty(), !nodeSettings.isEmpty())
+        boolean connects = members == null && !servers.isEmpty();
+        if (Stream.of(alone, connects, members != null || !nodeSettings.isEmpty())
                         .filter(chosen -> chosen)
                         .count()
                 != 1) {
             throw new IllegalStateException("Cannot start a Coordination: it needs exactly one way to find its group."
-                    + " Call self, peer and directory for a member, connectTo for a remote client, or alone");
-        } else if (!servers.isEmpty() && clientAddress != null) {
+                    + " Call members and directory, connectTo for a remote client, or alone");
+        } else if (connects && clientAddress != null) {
             throw new IllegalStateException("Cannot serve clients on a remote client. Omit serveClients or connectTo");
+        }
+        List<Consumer<Jangada<?>>> settings =
+                new ArrayList<>(alone ? List.of(CoordinationBuilder::inMemory) : nodeSettings);
+        List<String> remotes = servers;
+        String served = clientAddress;
+        if (members != null) {
+            String self = members.findSelf().orElse(null);
+            boolean isMember = self != null && members.addresses().contains(self);
+            boolean opensPorts = clientPortOffset != 0 && (clientTls != null || !nodeHasTls());
+            if (self == null) {
+                settings.clear();
+            } else {
+                // An instance whose address is removed is a client, and runs its node to leave the group.
+                MemberList own = members.self(self);
+                settings.add(node -> node.members(own));
+                served = !isMember ? null : served == null && opensPorts ? clientAddressOf(self) : served;
+            }
+            remotes = isMember ? List.of() : serversOf(members, opensPorts);
         }
         String name = instanceName != null ? instanceName : defaultName();
         ClientTimes times = new ClientTimes(timeToLive, requestTimeout);
@@ -167,8 +222,9 @@ public final class CoordinationBuilder {
         try {
             ClientLoop loop = new ClientLoop();
             parts.push(loop::close);
-            HeldQueries node = servers.isEmpty() ? startMember(loop, parts) : null;
-            GroupLink link = node == null ? connect(times) : new MemberLink(node, times, loop);
+            HeldQueries node = settings.isEmpty() ? null : startMember(settings, served, loop, parts);
+            GroupLink link =
+                    node == null || !remotes.isEmpty() ? connect(remotes, times) : new MemberLink(node, times, loop);
             parts.push(link::close);
             return new Coordination(name, times, link, loop, node == null ? null : node.plain(), closeParts);
         } catch (IOException | RuntimeException | Error e) {
@@ -177,13 +233,43 @@ public final class CoordinationBuilder {
         }
     }
 
-    private HeldQueries startMember(ClientLoop loop, Deque<Runnable> parts) throws IOException {
-        HeldQueries node = startNode(alone ? List.of(CoordinationBuilder::inMemory) : nodeSettings, loop);
+    private boolean nodeHasTls() {
+        Jangada<?> trial = Jangada.builder(new Witness<>());
+        nodeSettings.forEach(setting -> setting.accept(trial));
+        return trial.hasTls();
+    }
+
+    private List<String> serversOf(MemberList list, boolean opensPorts) {
+        if (servers.isEmpty() && !opensPorts) {
+            throw new IllegalStateException("Cannot start a remote client: this instance is not in the list "
+                    + list.addresses() + ", and the members accept no clients. Correct the address, or set "
+                    + (clientPortOffset == 0 ? "clientPortOffset" : "clientTls") + " on all instances");
+        }
+        LOG.info("this instance is a remote client, because its address is not in the list {}", list.addresses());
+        return servers.isEmpty()
+                ? list.addresses().stream().map(this::clientAddressOf).toList()
+                : servers;
+    }
+
+    private String clientAddressOf(String member) {
+        int colon = member.lastIndexOf(':');
+        long port = member.matches(".*:[0-9]+") ? Long.parseLong(member.substring(colon + 1)) + clientPortOffset : 0;
+        if (port < 1 || port > 65_535) {
+            throw new IllegalStateException("Cannot add " + clientPortOffset + " to the port of " + member
+                    + " for remote clients. Set another clientPortOffset, or 0 for no clients");
+        }
+        return member.substring(0, colon + 1) + port;
+    }
+
+    private HeldQueries startMember(
+            List<Consumer<Jangada<?>>> settings, @Nullable String served, ClientLoop loop, Deque<Runnable> parts)
+            throws IOException {
+        HeldQueries node = startNode(settings, loop);
         parts.push(node::close);
-        if (clientAddress != null) {
+        if (served != null) {
             RemoteServer.Builder<GroupAnswer> server =
                     RemoteServer.builder(node, GroupAnswer.CODEC).group(GROUP).queries(node::answer);
-            parts.push((clientTls == null ? server : server.tls(clientTls)).start(clientAddress)::close);
+            parts.push((clientTls == null ? server : server.tls(clientTls)).start(served)::close);
         }
         return node;
     }
@@ -199,9 +285,9 @@ public final class CoordinationBuilder {
         return new HeldQueries(builder.start(), state, loop);
     }
 
-    private GroupLink connect(ClientTimes times) throws IOException {
+    private GroupLink connect(List<String> remotes, ClientTimes times) throws IOException {
         RemoteClient.Builder<GroupAnswer> client =
-                RemoteClient.builder(servers, GroupAnswer.CODEC).group(GROUP).options(times.sessionOptions());
+                RemoteClient.builder(remotes, GroupAnswer.CODEC).group(GROUP).options(times.sessionOptions());
         return new RemoteLink((clientTls == null ? client : client.tls(clientTls)).start());
     }
 

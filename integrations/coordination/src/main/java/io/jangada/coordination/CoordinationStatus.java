@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The condition of one instance. The counts include locks, elections and semaphores.
  *
- * @param problem the reason why the instance has no lease and so gets no locks; null if it has a lease
+ * @param problem the reason why the instance has no lease and so gets no locks, or why a listed member does not vote
+ *     yet; otherwise null
  * @param holding the number of its claims that hold
  * @param waiting the number of its claims that wait
  * @param acquisitions the number of claims that were granted since its start
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CoordinationStatus(
         @Nullable String problem, long holding, long waiting, long acquisitions, long losses, long renewals) {
-    /** Returns whether the instance has a valid lease. */
+    /** Returns whether the instance has a valid lease, and votes if it is in the list of members. */
     public boolean connected() {
         return problem == null;
     }

@@ -2,6 +2,7 @@ package io.jangada.spring;
 
 import io.jangada.HostBuilder;
 import io.jangada.Jangada;
+import io.jangada.MemberList;
 import io.jangada.api.ClusterId;
 import io.jangada.api.Witness;
 import io.jangada.core.config.Timing;
@@ -16,10 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /** Copies the properties to the builder of a node. Each error names its property. */
-record BuilderSettings(JangadaProperties properties) {
+record BuilderSettings(JangadaProperties properties, GroupProperties group) {
 
     void applyTo(Jangada<?> builder) {
-        applyMembers(builder);
+        MemberList list = memberList();
+        if (list == null) {
+            applyMembers(builder);
+        } else {
+            builder.members(list);
+        }
         builder.directory(directory()).cluster(new ClusterId(properties.cluster()));
         if (properties.join()) {
             builder.join();
@@ -30,8 +36,38 @@ record BuilderSettings(JangadaProperties properties) {
         applyToGroup(builder);
     }
 
+    /** Returns null if the members have ids. */
+    @Nullable
+    MemberList memberList() {
+        if (group.members().isEmpty()) {
+            if (!group.self().isEmpty()
+                    || !group.remove().isEmpty()
+                    || !group.recover().isEmpty()) {
+                throw invalid(GroupProperties.MEMBERS, null, "It is missing, and self, remove and recover need it");
+            }
+            return null;
+        } else if (properties.id() != null || !members().isEmpty() || properties.join()) {
+            throw invalid(
+                    GroupProperties.MEMBERS, group.members(), "Omit jangada.id, jangada.members and jangada.join");
+        }
+        String prefix = GroupProperties.PREFIX;
+        MemberList[] list = new MemberList[1];
+        set(GroupProperties.MEMBERS, group.members(), all -> list[0] = MemberList.of(all));
+        set(prefix + ".remove", group.remove(), all -> list[0] = list[0].removing(all));
+        set(prefix + ".self", group.self(), own -> list[0] = own.isEmpty() ? list[0] : list[0].self(own));
+        set(
+                prefix + ".recover",
+                group.recover(),
+                code -> list[0] = code.isEmpty() ? list[0] : list[0].recovering(code));
+        return list[0];
+    }
+
     /** The groups of a host name their members when they are created. */
     void applyTo(HostBuilder builder) {
+        if (memberList() != null) {
+            throw invalid(
+                    GroupProperties.MEMBERS, group.members(), "A host needs an id. Set jangada.id and jangada.members");
+        }
         if (properties.join()) {
             throw invalid("join", true, "A host has no members. Omit it, and add the host to each group");
         }
@@ -45,7 +81,7 @@ record BuilderSettings(JangadaProperties properties) {
     }
 
     void applyToGroup(Jangada<?> builder) {
-        builder.leaseReads(properties.leaseReads());
+        builder.leaseReads(properties.leaseReads()).membersMoved(group.moved());
         set("request-timeout", properties.requestTimeout(), builder::requestTimeout);
         set("clock-drift-percent", properties.clockDriftPercent(), builder::clockDriftPercent);
         set("disk-reserve", properties.diskReserve().toBytes(), builder::diskReserve);
@@ -65,7 +101,10 @@ record BuilderSettings(JangadaProperties properties) {
     private long self() {
         Long self = properties.id();
         if (self == null) {
-            throw invalid("id", null, "It is missing. Set the number of this node, as in jangada.id=1");
+            throw invalid(
+                    "id",
+                    null,
+                    "It is missing. Set the number of this node, as in jangada.id=1, or set jangada-group.members");
         }
         return self;
     }
@@ -127,7 +166,7 @@ record BuilderSettings(JangadaProperties properties) {
     }
 
     static RuntimeException invalid(String name, @Nullable Object value, String reason) {
-        String prefix = name.startsWith(CoordinationProperties.PREFIX) ? "" : "jangada.";
+        String prefix = name.startsWith("jangada-") ? "" : "jangada.";
         return new InvalidConfigurationPropertyValueException(prefix + name, value, reason);
     }
 }

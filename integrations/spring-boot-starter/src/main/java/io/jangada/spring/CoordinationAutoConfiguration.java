@@ -1,5 +1,6 @@
 package io.jangada.spring;
 
+import io.jangada.MemberList;
 import io.jangada.coordination.ClaimInfo;
 import io.jangada.coordination.Coordination;
 import io.jangada.coordination.CoordinationBuilder;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -48,6 +50,7 @@ final class CoordinationAutoConfiguration {
     Coordination jangadaCoordination(
             CoordinationProperties own,
             JangadaProperties properties,
+            GroupProperties listed,
             ObjectProvider<JangadaCustomizer> customizers,
             BeanFactory beans)
             throws IOException {
@@ -60,20 +63,32 @@ final class CoordinationAutoConfiguration {
             return builder.alone().start();
         }
         BuilderSettings.set(PREFIX + ".client-tls", own.clientTls(), files -> builder.clientTls(tls(files)));
+        boolean nodeIsTaken = beans.containsBean("jangadaNode") || beans.containsBean("jangadaHost");
+        MemberList list = nodeIsTaken ? null : new BuilderSettings(properties, listed).memberList();
         if (!own.connectTo().isEmpty()) {
-            return builder.connectTo(own.connectTo()).start();
+            builder.connectTo(own.connectTo());
         }
-        requireMember(properties, beans);
+        if (list != null) {
+            builder.members(list).clientPortOffset(own.clientPortOffset());
+        } else if (own.connectTo().isEmpty()) {
+            requireMember(properties, nodeIsTaken);
+        } else {
+            if (!nodeIsTaken && properties.id() != null) {
+                LoggerFactory.getLogger(Coordination.class)
+                        .warn("{}.connect-to makes this instance a remote client, so jangada.id has no effect", PREFIX);
+            }
+            return builder.start();
+        }
         BuilderSettings.set(PREFIX + ".serve-clients", own.serveClients(), builder::serveClients);
         return builder.node(node -> {
-                    new BuilderSettings(properties).applyTo(node);
+                    new BuilderSettings(properties, listed).applyTo(node);
                     customizers.orderedStream().forEach(customizer -> customizer.customize(node));
                 })
                 .start();
     }
 
-    private static void requireMember(JangadaProperties properties, BeanFactory beans) {
-        if (beans.containsBean("jangadaNode") || beans.containsBean("jangadaHost")) {
+    private static void requireMember(JangadaProperties properties, boolean nodeIsTaken) {
+        if (nodeIsTaken) {
             throw BuilderSettings.invalid(
                     PREFIX + ".connect-to",
                     null,
@@ -81,9 +96,9 @@ final class CoordinationAutoConfiguration {
                             + " bean with its own port and folder, or set jangada-coordination.enabled=false");
         } else if (properties.id() == null) {
             throw BuilderSettings.invalid(
-                    "id",
+                    GroupProperties.MEMBERS,
                     null,
-                    "It is missing. Set jangada.id, jangada.members and jangada.directory for a member,"
+                    "It is missing. Set jangada-group.members and jangada.directory for a member,"
                             + " jangada-coordination.connect-to for a remote client, or jangada-coordination.alone=true"
                             + " for development");
         }

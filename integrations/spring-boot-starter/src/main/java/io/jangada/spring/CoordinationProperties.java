@@ -11,8 +11,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to start a Coordination if jangada-coordination is on the class path.
  * @param alone Whether this instance is its own group in memory, for development. It then ignores all addresses.
- * @param connectTo Addresses (host:port) at which the members serve clients. Makes this instance a remote client.
+ * @param connectTo Addresses (host:port) at which the members serve clients. Makes this instance a remote client,
+ *     unless it is in jangada-group.members.
  * @param serveClients Address (host:port) at which this member accepts remote clients.
+ * @param clientPortOffset Distance from each port in jangada-group.members to the port for remote clients. 0 opens
+ *     none.
  * @param instanceName Name of this instance in lists and logs. The default is the process id and the host name.
  * @param timeToLive Time after which the group takes the locks of this instance if it gets no renewal.
  * @param requestTimeout Longest wait for an answer of the group.
@@ -24,6 +27,7 @@ record CoordinationProperties(
         @DefaultValue("false") boolean alone,
         @DefaultValue List<String> connectTo,
         @Nullable String serveClients,
+        @DefaultValue("100") int clientPortOffset,
         @Nullable String instanceName,
         @DefaultValue("10s") Duration timeToLive,
         @DefaultValue("10s") Duration requestTimeout,

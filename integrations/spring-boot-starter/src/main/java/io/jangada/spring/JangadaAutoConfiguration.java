@@ -33,7 +33,7 @@ public final class JangadaAutoConfiguration {
 
     /** Binds the properties, whose class is not part of the API. */
     @Configuration(proxyBeanMethods = false)
-    @EnableConfigurationProperties(JangadaProperties.class)
+    @EnableConfigurationProperties({JangadaProperties.class, GroupProperties.class})
     static final class Binding {}
 
     /** Spring closes the node after the beans that use it, and before the state machine. */
@@ -41,10 +41,13 @@ public final class JangadaAutoConfiguration {
     @ConditionalOnBean(StateMachine.class)
     @ConditionalOnMissingBean({RaftNode.class, StateMachineFactory.class})
     <R> RaftNode<R> jangadaNode(
-            StateMachine<R> replicated, JangadaProperties properties, ObjectProvider<JangadaCustomizer> customizers)
+            StateMachine<R> replicated,
+            JangadaProperties properties,
+            GroupProperties listed,
+            ObjectProvider<JangadaCustomizer> customizers)
             throws IOException {
         Jangada<R> builder = Jangada.builder(replicated);
-        new BuilderSettings(properties).applyTo(builder);
+        new BuilderSettings(properties, listed).applyTo(builder);
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.start();
     }
@@ -56,9 +59,10 @@ public final class JangadaAutoConfiguration {
     RaftHost jangadaHost(
             StateMachineFactory<?> machines,
             JangadaProperties properties,
+            GroupProperties listed,
             ObjectProvider<JangadaCustomizer> customizers)
             throws IOException {
-        BuilderSettings settings = new BuilderSettings(properties);
+        BuilderSettings settings = new BuilderSettings(properties, listed);
         List<JangadaCustomizer> changes = customizers.orderedStream().toList();
         HostBuilder builder = RaftHost.builder().stateMachines(machines, (group, node) -> {
             settings.applyToGroup(node);

@@ -11,8 +11,8 @@ import org.springframework.util.unit.DataSize;
  * The properties of the node. IDEs show these descriptions as plain text.
  *
  * @param enabled Whether to start a node for the StateMachine bean.
- * @param id Identity of this node, a key of jangada.members. Required.
- * @param members Address (host:port) of each initial member by its identity, including this node. Required.
+ * @param id Identity of this node, a key of jangada.members. Required without jangada-group.members.
+ * @param members Address (host:port) of each initial member by its identity, including this node.
  * @param directory Folder for the log and the snapshots of this node. Required.
  * @param listen Address (host:port) to listen on, if it differs from the one in jangada.members.
  * @param cluster Identity of the cluster, the same on all nodes.
