@@ -10,12 +10,15 @@ import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.backup.write.RecordingStore;
 import io.jangada.core.config.Limits;
 import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.auth.NameCheck;
 import io.jangada.server.cluster.DamageWatch;
 import io.jangada.server.cluster.Identity;
+import io.jangada.server.cluster.Member;
 import io.jangada.server.cluster.MemberAddress;
 import io.jangada.server.cluster.MovedMembers;
 import io.jangada.server.config.HttpUrl;
@@ -28,6 +31,7 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +111,7 @@ record NodeFactory(
                 .snapshotLimits(new SnapshotLimits(
                         config.storage().catchUpEntries(), limits.maxChunkBytes(), limits.bytesPerSecond()));
         config.listenPeerUrls().stream().skip(1).forEach(url -> node.alsoListen(url.address()));
+        nameFurtherMembers(node);
         data.placeLog(node);
         if (tls != null) {
             node.tls(tls);
@@ -117,6 +122,22 @@ record NodeFactory(
         RaftNode<KvResponse> started = node.start();
         moved.warnIfUnreachable(identity.self(), started.status().raft().currentMembership());
         return started;
+    }
+
+    /** Members that were added only to the settings may have bootstrapped a second cluster, so the node asks them. */
+    private void nameFurtherMembers(Jangada<?> node) {
+        if (!config.joins() && !identity.initial().isNone() && config.members().size() > 1) {
+            Membership named = Identity.ofFounder(config).initial();
+            Set<String> first = identity.initial().members().stream()
+                    .map(id -> Member.of(id, identity.initial()).name())
+                    .collect(Collectors.toSet());
+            for (NodeId id : named.members()) {
+                Member member = Member.of(id, named);
+                if (!first.contains(member.name()) && !identity.initial().isMember(id)) {
+                    node.peer(id, member.peerUrls().get(0).address());
+                }
+            }
+        }
     }
 
     /**

@@ -6,6 +6,9 @@ import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.etcd.rpc.Member;
+import io.jangada.node.bootstrap.BootstrapRules;
+import io.jangada.node.bootstrap.BootstrapRules.Action;
+import io.jangada.node.bootstrap.BootstrapRules.Decision;
 import io.jangada.server.client.ServerEndpoint;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.cluster.MemberAddress;
@@ -35,8 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A folder with an identity keeps it, unless a majority of its cluster confirms that the member was removed.
- *   <li>An empty folder gets the identity of a new member, which replaces the previous member of this pod.
- *   <li>Pod 0 founds a cluster only if every pod reports that it has no data. An unreachable pod may have the data.
+ *   <li>For an empty folder, {@link BootstrapRules} decide whether the pod waits, joins, or founds a cluster.
  *   <li>Only that founder reads the backup. The other pods get its state from the cluster.
  * </ul>
  *
@@ -160,25 +162,42 @@ public record PodFolder(
         if (pod.ordinal() >= count) {
             throw new IOException("the StatefulSet has only " + count + " replicas");
         }
+        PodReports reports = new PodReports(pod, count);
+        BootstrapRules rules = new BootstrapRules(reports.ofEmpty(pod));
         RunningCluster cluster;
         try {
             cluster = RunningCluster.at(endpoints.get());
         } catch (IOException noCluster) {
-            if (pod.ordinal() > 0) {
-                throw noCluster;
+            String domain =
+                    config.advertisePeerUrl().host().substring(config.name().length());
+            for (PodName other : reports.pods()) {
+                if (other.equals(pod) || EmptyPodPort.isEmpty(other + domain, foundingPort, other)) {
+                    rules.answered(other.toString(), reports.ofEmpty(other));
+                } else {
+                    rules.failed(other.toString(), other + " may have data");
+                }
             }
-            requireEmptyPods(count, noCluster);
+            require(Action.BOOTSTRAP, rules.decide(""), noCluster.getMessage() + ", and ");
             return found();
         }
         try (cluster) {
-            return join(cluster);
+            reports.ofOtherMembers(cluster).forEach(member -> rules.answered(member.address(), member));
+            Decision decision = rules.decide("");
+            require(Action.REQUEST_CHANGE, decision, "");
+            return join(cluster, decision.basis().membersAt(config.name()));
         }
     }
 
-    private Identity join(RunningCluster cluster) throws IOException {
-        // The votes and entries of the previous member are lost, so its identity must not be used again.
+    private static void require(Action action, Decision decision, String context) throws IOException {
+        if (decision.action() != action) {
+            throw new IOException(context + "this pod waits for " + decision.waitingFor());
+        }
+    }
+
+    /** The names of a server's members are unique, so the previous member leaves first. */
+    private Identity join(RunningCluster cluster, List<NodeId> previous) throws IOException {
         for (Member member : cluster.members()) {
-            if (member.getName().equals(config.name())) {
+            if (previous.contains(new NodeId(member.getID()))) {
                 cluster.remove(member);
                 LOG.info("removed the previous member of this pod ({})", Long.toHexString(member.getID()));
             }
@@ -187,16 +206,6 @@ public record PodFolder(
                 NodeId.of(cluster.add(config.name(), config.advertisePeerUrl().toString()));
         LOG.info("joining the cluster as the new member {}", self);
         return new Identity(new ClusterId(cluster.id()), self, config.name(), config.clusterToken(), Membership.NONE);
-    }
-
-    private void requireEmptyPods(int count, IOException noCluster) throws IOException {
-        String domain = config.advertisePeerUrl().host().substring(config.name().length());
-        for (int ordinal = 1; ordinal < count; ordinal++) {
-            PodName other = new PodName(pod.set(), ordinal);
-            if (!EmptyPodPort.isEmpty(other + domain, foundingPort, other)) {
-                throw new IOException(noCluster.getMessage() + ", and " + other + " may have data", noCluster);
-            }
-        }
     }
 
     /** The IDs are random, so that a volume of a previous cluster with the same names never passes for a member. */
