@@ -1,0 +1,172 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A model of the transport over TCP. It dials addresses, refuses the same greetings, and loses messages only with their
+ * connection. So an erased or misconfigured node is reached as it would be in reality.
+ */
+final class DialingTransport implements Transport {
+    private static final long MILLI = 1_000_000;
+
+    private final OperatedWorld world;
+    private final OperatedMachine machine;
+    private final NodeId self;
+    private final long incarnation;
+    private final Map<NodeId, Link> links = new TreeMap<>();
+    private Membership members = Membership.NONE;
+    private @Nullable MessageReceiver receiver;
+
+    private final class Link {
+        final NodeId peer;
+        String address;
+
+        @Nullable
+        DialingTransport target;
+
+        long announcedIdentity;
+        long lastArrivalNanos;
+        long activeAtNanos = world.now();
+        int connections;
+
+        Link(NodeId peer, String address) {
+            this.peer = peer;
+            this.address = address;
+            world.clock.after(world.delay(), this::check);
+        }
+
+        void check() {
+            if (receiver == null || (!members.isMember(peer) && world.now() - activeAtNanos > 5_000 * MILLI)) {
+                links.remove(peer);
+                return;
+            }
+            if (target != null && !works()) {
+                target = null;
+                connections++;
+                receiver.peerKnowsGroup(peer, false);
+            }
+            DialingTransport other = world.reach(machine, address);
+            if (target == null && other != null) {
+                greet(other, receiver);
+            }
+            world.clock.after(world.random.between(20, 300) * MILLI, this::check);
+        }
+
+        private void greet(DialingTransport other, MessageReceiver own) {
+            if (!other.self.equals(peer)) {
+                if (other.members.identity() != 0) {
+                    own.peerRefused(peer);
+                }
+            } else if (!other.knows(DialingTransport.this)) {
+                own.peerDisowned(peer);
+            } else {
+                other.linkTo(self, machine.address());
+                announcedIdentity = other.members.identity();
+                target = other;
+                if (works()) {
+                    own.peerKnowsGroup(peer, announcedIdentity != 0);
+                    own.peerConnected(peer, other.incarnation, Set.of(PeerFeature.values()));
+                } else {
+                    target = null;
+                }
+            }
+        }
+
+        boolean works() {
+            return target != null
+                    && target == world.reach(machine, address)
+                    && knows(target)
+                    && target.knows(DialingTransport.this)
+                    && (announcedIdentity == 0 || members.identity() == 0 || announcedIdentity == members.identity());
+        }
+    }
+
+    DialingTransport(OperatedWorld world, OperatedMachine machine, NodeId self, long incarnation) {
+        this.world = world;
+        this.machine = machine;
+        this.self = self;
+        this.incarnation = incarnation;
+    }
+
+    private boolean knows(DialingTransport other) {
+        long known = members.infoOf(other.self).incarnation();
+        return known == 0 || known == other.incarnation;
+    }
+
+    private Link linkTo(NodeId peer, String address) {
+        Link link = links.computeIfAbsent(peer, unused -> new Link(peer, address));
+        link.activeAtNanos = world.now();
+        return link;
+    }
+
+    @Override
+    public void register(GroupId group, MessageReceiver node) {
+        receiver = node;
+    }
+
+    @Override
+    public void members(GroupId group, Membership membership) {
+        members = membership;
+        membership.info().forEach((peer, info) -> {
+            if (!peer.equals(self)) {
+                linkTo(peer, info.address()).address = info.address();
+            }
+        });
+    }
+
+    @Override
+    public void send(GroupId group, Message message) {
+        Link link = links.get(message.to());
+        DialingTransport target = link == null ? null : link.target;
+        if (link == null || target == null) {
+            requireNonNull(receiver).notSent(message);
+            return;
+        }
+        int connection = link.connections;
+        link.lastArrivalNanos = Math.max(link.lastArrivalNanos, world.now() + world.delay());
+        world.clock.at(link.lastArrivalNanos, () -> {
+            if (link.connections == connection && link.works() && target.receiver != null) {
+                target.linkTo(self, machine.address());
+                target.receiver.receive(message);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(GroupId group, String address, byte[] question) {
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        Runnable fail = () -> answer.completeExceptionally(new IOException("unreachable"));
+        world.clock.after(3_000 * MILLI, fail);
+        world.clock.after(2 * world.delay(), () -> {
+            DialingTransport other = world.reach(machine, address);
+            if (other != null && other.receiver != null) {
+                other.receiver
+                        .answer(question)
+                        .whenComplete((bytes, failure) -> world.clock.after(
+                                world.delay(), failure == null ? () -> answer.complete(bytes) : fail));
+            } else if (!world.isPartitioned()) {
+                fail.run();
+            }
+        });
+        return answer;
+    }
+
+    @Override
+    public void close() {
+        receiver = null;
+    }
+}

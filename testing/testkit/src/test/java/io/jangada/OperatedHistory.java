@@ -1,0 +1,69 @@
+package io.jangada;
+
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateSnapshot;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The commands of one run, as a tree: each has the command before it as its parent, or an initial state. One history is
+ * one path in that tree.
+ */
+final class OperatedHistory {
+    private final Map<Long, Long> parents = new HashMap<>();
+    private final Consumer<String> mixed;
+
+    OperatedHistory(Consumer<String> mixed) {
+        this.mixed = mixed;
+    }
+
+    /** Returns whether one of two states has led to the other. */
+    boolean areOnOnePath(long one, long other) {
+        return leadsTo(one, other) || leadsTo(other, one);
+    }
+
+    boolean leadsTo(long earlier, long later) {
+        Long at = later;
+        while (at != null && at != earlier) {
+            at = parents.get(at);
+        }
+        return at != null;
+    }
+
+    static byte[] bytesOf(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    /** A state machine whose state is its latest command. Initial states are negative. */
+    final class Replica implements StateMachine<Long> {
+        long latest;
+
+        @Override
+        public Long apply(long index, long term, byte[] bytes) {
+            long command = ByteBuffer.wrap(bytes).getLong();
+            Long parent = parents.putIfAbsent(command, latest);
+            if (parent != null && parent != latest) {
+                mixed.accept(
+                        "command " + command + " follows " + parent + " on one node and " + latest + " on another");
+            }
+            latest = command;
+            return command;
+        }
+
+        @Override
+        public Optional<StateSnapshot> snapshot() {
+            return Optional.of(StateSnapshot.of(bytesOf(latest)));
+        }
+
+        @Override
+        public void restore(long index, long term, InputStream state) throws IOException {
+            latest = new DataInputStream(state).readLong();
+        }
+    }
+}

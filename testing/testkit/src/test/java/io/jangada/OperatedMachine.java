@@ -1,0 +1,231 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeEvent;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.Storage;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.config.Timing;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.LocalNode;
+import io.jangada.node.Worker;
+import io.jangada.storage.LogOptions;
+import io.jangada.storage.SnapshotOptions;
+import io.jangada.testkit.disk.SimDisk;
+import io.jangada.testkit.disk.Survival;
+import io.jangada.transport.AddressReader;
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated machine that starts its node with the production builder. */
+final class OperatedMachine implements Site {
+    final int number;
+    private final OperatedWorld world;
+    private SimDisk disk = new SimDisk("disk");
+    private PeerSettings endpoint = new PeerSettings();
+    private int starts;
+
+    /** The settings for the next start. */
+    Consumer<Jangada<?>> settings = builder -> {};
+
+    @Nullable
+    RaftNode<Long> node;
+
+    @Nullable
+    DialingTransport transport;
+
+    OperatedHistory.Replica state;
+
+    /** The latest status of the node with this disk; null if none has run. */
+    private @Nullable RaftStatus stored;
+
+    /** The addresses in the settings of the latest start. */
+    Set<String> named = Set.of();
+
+    boolean wasErased;
+    boolean isolated;
+
+    OperatedMachine(OperatedWorld world, int number) {
+        this.world = world;
+        this.number = number;
+        this.state = world.history.new Replica();
+    }
+
+    String address() {
+        return world.address(number);
+    }
+
+    NodeStatus status() {
+        return requireNonNull(node).status();
+    }
+
+    boolean runs() {
+        return node != null && status().health() == NodeStatus.Health.RUNNING;
+    }
+
+    @Nullable
+    RaftStatus data() {
+        return node == null ? stored : status().raft();
+    }
+
+    Membership members() {
+        RaftStatus data = data();
+        return data == null ? Membership.NONE : data.currentMembership();
+    }
+
+    /** Returns whether the disk has more than settings and an initial state. */
+    boolean hasEntries() {
+        RaftStatus data = data();
+        return data != null
+                && (data.lastIndex() > data.snapshotIndex() || data.membership().index() > 0);
+    }
+
+    void restart() {
+        kill();
+        NodeSettings ofNode = new NodeSettings();
+        StoreSettings stores = new StoreSettings();
+        stores.disk = owner -> disk;
+        stores.logOptions = new LogOptions(16 << 10, 4 << 10, 0, world.random::next, Runnable::run, 0);
+        stores.snapshotOptions = new SnapshotOptions(2, 4 << 10);
+        state = world.history.new Replica();
+        Jangada<Long> builder = new Jangada<>(state, ofNode, stores, null, null)
+                .timing(Timing.ofMillis(150, 500, 1_000))
+                .snapshots(world.snapshots)
+                .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(2));
+        settings.accept(builder);
+        endpoint = new PeerSettings();
+        endpoint.identify(NodeId.of(number), address());
+        named = new TreeSet<>(ofNode.addresses.values());
+        try {
+            if (ofNode.list != null) {
+                ListedStart.identify(ofNode.list, ofNode, stores, endpoint, world.random.next());
+                named = ofNode.list.listed;
+            }
+            node = NodeStart.run(state, ofNode, stores, this);
+            world.trace(this + " starts as " + endpoint.self() + " with " + named
+                    + (stores.initialState == null ? "" : " and " + stores.initialState.getFileName()));
+        } catch (IOException e) {
+            // The folder has another initial state than the settings.
+            world.require(stores.initialState != null, "NoFailure", e.toString());
+            world.trace(this + " refuses to start");
+        }
+    }
+
+    void kill() {
+        if (transport != null) {
+            world.checkFailure(this);
+            stored = data();
+            world.trace(this + " is killed");
+            transport.close();
+            disk.crash(world.random.chance(0.5) ? Survival.NOTHING : Survival.EVERYTHING);
+        }
+        starts++;
+        transport = null;
+        node = null;
+    }
+
+    void erase() {
+        kill();
+        world.trace(this + " is erased");
+        wasErased |= stored != null;
+        stored = null;
+        disk = new SimDisk("disk");
+    }
+
+    @Override
+    public StoreOwner owner() {
+        return new StoreOwner(endpoint.cluster, endpoint.self(), GroupId.FIRST);
+    }
+
+    @Override
+    public AddressReader addressReader() {
+        return AddressReader.HOST_AND_PORT;
+    }
+
+    @Override
+    public Clock clock() {
+        return world::now;
+    }
+
+    @Override
+    public long newSeed() {
+        return world.random.next();
+    }
+
+    @Override
+    public boolean hasRunWith(Storage log) {
+        return false;
+    }
+
+    @Override
+    public Connection connect(NodeSettings ofNode, Storage log) {
+        transport = new DialingTransport(world, this, endpoint.self(), log.incarnation());
+        return new Connection(transport, log.incarnation(), transport);
+    }
+
+    @Override
+    public void runInBackground(Runnable task) {
+        later(10 * world.delay(), task);
+    }
+
+    private void later(long nanos, Runnable task) {
+        int start = starts;
+        world.clock.after(nanos, () -> {
+            if (start == starts) {
+                task.run();
+            }
+        });
+    }
+
+    @Override
+    public void start(LocalNode<?> started, Transport used, Resources opened) {
+        if (started.status().raft().currentMembership().voters().size() == 1) {
+            // As with TCP.
+            started.delayFounding(world.now() + 600_000_000);
+        }
+        started.observe(
+                NodeEvent.MembershipChanged.class,
+                event -> world.traceMembers(this, started.status().raft()));
+        for (Worker worker : started.workers()) {
+            Turns turns = new Turns(worker);
+            worker.onWork(() -> turns.plan(world.now() + world.delay() / 4));
+            turns.plan(world.now());
+        }
+    }
+
+    private final class Turns {
+        private final Worker worker;
+        private long plannedNanos = Long.MAX_VALUE;
+
+        Turns(Worker worker) {
+            this.worker = worker;
+        }
+
+        void plan(long atNanos) {
+            if (atNanos < plannedNanos) {
+                plannedNanos = atNanos;
+                later(atNanos - world.now(), () -> {
+                    if (plannedNanos == atNanos) {
+                        plannedNanos = Long.MAX_VALUE;
+                        plan(Math.max(world.now() + 100_000, worker.runOnce(world.now())));
+                    }
+                });
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "m" + number;
+    }
+}

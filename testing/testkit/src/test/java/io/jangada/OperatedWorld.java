@@ -1,0 +1,217 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.api.NodeStatus;
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.Membership;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.testkit.check.SafetyViolation;
+import io.jangada.testkit.sim.Scheduler;
+import io.jangada.testkit.sim.SimRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The machines, clients and checks of a run with an operator ({@code docs/internals/simulation.md}). */
+final class OperatedWorld {
+    static final int MACHINES = 5;
+    private static final long STEP_MILLIS = 20;
+
+    final Scheduler clock = new Scheduler();
+    final SimRandom random;
+    final OperatedHistory history = new OperatedHistory(this::mixed);
+    final List<OperatedMachine> machines = new ArrayList<>();
+    final SnapshotPolicy snapshots;
+
+    /** The rare events of this run. */
+    final Set<String> events = new TreeSet<>();
+
+    private final List<String> trace = new ArrayList<>();
+    private final long meanDelayNanos;
+
+    /** Runs after each step of the time. */
+    Runnable watch = () -> {};
+
+    int port = 7000;
+    long partitionedAtNanos = Long.MIN_VALUE / 2;
+
+    /** True if the operator has passed a limit of the manual, so that a second history can begin. */
+    boolean mayFork;
+
+    /** True if a member has lost its disk before the others knew its incarnation. Then Raft itself is unsafe. */
+    boolean mayMix;
+
+    /** The latest acknowledged command; 0 if there is none. */
+    long acknowledged;
+
+    private long commands;
+    private @Nullable SafetyViolation violation;
+
+    OperatedWorld(long seed) {
+        random = new SimRandom(seed);
+        meanDelayNanos = random.pick(List.of(200_000L, 2_000_000L, 10_000_000L));
+        snapshots = random.chance(0.3) ? new SnapshotPolicy(12, 1 << 20) : SnapshotPolicy.DEFAULT;
+        for (int number = 1; number <= MACHINES; number++) {
+            machines.add(new OperatedMachine(this, number));
+        }
+    }
+
+    long now() {
+        return clock.now();
+    }
+
+    long delay() {
+        return 50_000 + random.between(0, 2 * meanDelayNanos);
+    }
+
+    String address(int number) {
+        return "m" + number + ":" + port;
+    }
+
+    List<OperatedMachine> running() {
+        return machines.stream().filter(OperatedMachine::runs).toList();
+    }
+
+    @Nullable
+    DialingTransport reach(OperatedMachine from, String address) {
+        OperatedMachine to = machines.get(address.charAt(1) - '1');
+        return from.isolated == to.isolated && address.charAt(6) - '0' == port % 10 ? to.transport : null;
+    }
+
+    boolean isPartitioned() {
+        return machines.stream().anyMatch(machine -> machine.isolated);
+    }
+
+    void partition(boolean on) {
+        machines.forEach(machine -> machine.isolated = on && random.chance(0.4));
+        trace("isolated: "
+                + machines.stream().filter(machine -> machine.isolated).toList());
+    }
+
+    /** Lets a short or a long time pass, so that the next action hits any phase of the previous one. */
+    void pause() {
+        await(random.between(0, random.pick(List.of(100L, 1_500L, 5_000L))), () -> false);
+    }
+
+    /** Runs with commands at random nodes until a condition holds. Returns false if the time has run out. */
+    boolean await(long millis, BooleanSupplier condition) {
+        for (long passed = 0; passed <= millis; passed += STEP_MILLIS) {
+            partitionedAtNanos = isPartitioned() ? now() : partitionedAtNanos;
+            watch.run();
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            OperatedMachine chosen = random.pick(machines);
+            if (random.chance(0.06) && chosen.node != null) {
+                propose(chosen);
+            }
+            boolean[] over = {false};
+            clock.after(STEP_MILLIS * 1_000_000, () -> over[0] = true);
+            while (!over[0]) {
+                clock.runNext();
+            }
+            if (violation != null) {
+                throw violation;
+            }
+        }
+        return false;
+    }
+
+    CompletableFuture<Long> propose(OperatedMachine machine) {
+        return requireNonNull(machine.node)
+                .propose(OperatedHistory.bytesOf(++commands), Duration.ofSeconds(2))
+                .thenApply(command -> {
+                    if (acknowledged == 0 || history.leadsTo(acknowledged, command)) {
+                        acknowledged = command;
+                    } else if (!history.leadsTo(command, acknowledged)) {
+                        events.add("second history");
+                        report(
+                                mayFork,
+                                "OneHistory",
+                                machine + " has acknowledged " + command + " in another history than " + acknowledged);
+                    }
+                    return command;
+                });
+    }
+
+    /** Returns the machines that acknowledge a command, with that command. */
+    Map<OperatedMachine, Long> serving() {
+        Map<OperatedMachine, Long> results = new LinkedHashMap<>();
+        List<OperatedMachine> asked = running();
+        asked.forEach(machine -> propose(machine).thenAccept(command -> results.put(machine, command)));
+        await(2_000, () -> results.size() == asked.size());
+        return results;
+    }
+
+    /** A node may stop only because of a split brain, or because its group knows another data folder. */
+    void checkFailure(OperatedMachine machine) {
+        Throwable failure = machine.node == null ? null : machine.status().failure();
+        String text = String.valueOf(failure);
+        if (text.contains("split brain")) {
+            events.add("split brain stopped");
+        } else if (text.contains("history differs")) {
+            mixed(machine + ": " + text);
+        } else if (failure != null && !text.contains("another incarnation") && !mayMix) {
+            throw new AssertionError(machine + " has failed", failure);
+        }
+    }
+
+    private void mixed(String what) {
+        report(mayMix, "SeparateHistories", what);
+    }
+
+    /** Throws later, because a node would catch the exception. */
+    private void report(boolean holds, String property, String what) {
+        if (!holds && violation == null) {
+            violation = new SafetyViolation(property, what);
+        }
+    }
+
+    void require(boolean holds, String property, String what) {
+        report(holds, property, what);
+        if (violation != null) {
+            throw violation;
+        }
+    }
+
+    void trace(String text) {
+        trace.add(now() / 1_000_000 + " ms: " + text);
+    }
+
+    void traceMembers(OperatedMachine machine, RaftStatus status) {
+        if (status.leads()) {
+            trace(machine + " leads " + describe(status));
+        }
+    }
+
+    private static String describe(RaftStatus status) {
+        Membership members = status.currentMembership();
+        StringBuilder text = new StringBuilder("term " + status.term() + ", commit " + status.commitIndex() + "/"
+                + status.lastIndex() + ", identity " + (members.identity() & 0xfff) + " at "
+                + status.membership().index() + ":");
+        members.info()
+                .forEach((node, info) -> text.append(" " + info.address() + "#" + (info.incarnation() & 0xfff)
+                        + (members.voters().contains(node) ? "" : members.isLearner(node) ? " learns" : " leaves")));
+        return text.toString();
+    }
+
+    /** Returns the actions of the operator, and the last status of each node. */
+    String describe() {
+        StringBuilder text = new StringBuilder(String.join("\n", trace));
+        machines.stream().filter(machine -> machine.node != null).forEach(machine -> {
+            NodeStatus status = machine.status();
+            text.append("\n" + machine + " " + status.health() + " "
+                    + status.raft().role() + " " + describe(status.raft()));
+            text.append(status.waitingFor() == null ? "" : "; waits for " + status.waitingFor());
+        });
+        return text.toString();
+    }
+}

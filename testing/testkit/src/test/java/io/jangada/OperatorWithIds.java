@@ -1,0 +1,178 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.testkit.sim.SimRandom;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** An operator who uses {@code self}, {@code peer}, {@code join} and {@code initialState}, and makes mistakes. */
+final class OperatorWithIds {
+    private final OperatedWorld world;
+    private final SimRandom random;
+    private final List<Path> backups;
+    private final boolean erases;
+    private final boolean editsLists;
+    private final int firstSize;
+    private final Map<OperatedMachine, Path> seeds = new HashMap<>();
+
+    /** The machines with another list than the first one. */
+    private final Set<OperatedMachine> edited = new HashSet<>();
+
+    private int size;
+
+    OperatorWithIds(OperatedWorld world, List<Path> backups) {
+        this.world = world;
+        this.random = world.random;
+        this.backups = backups;
+        this.erases = random.chance(0.5);
+        this.editsLists = random.chance(0.5);
+        this.firstSize = random.pick(List.of(1, 1, 3, 3, 5));
+        this.size = firstSize;
+    }
+
+    void run() {
+        world.watch = this::watchLimits;
+        int seeding = random.below(4);
+        for (OperatedMachine machine : world.machines.subList(0, size)) {
+            if (seeding == 0 || (seeding == 1 && random.chance(0.5))) {
+                seeds.put(machine, seeding == 0 ? backups.get(0) : random.pick(backups));
+            }
+            configure(machine, world.machines.subList(0, size));
+        }
+        for (int steps = size + 2 + random.below(9); steps > 0; steps--) {
+            List<OperatedMachine> all = world.machines.subList(0, size);
+            List<OperatedMachine> down =
+                    all.stream().filter(machine -> machine.node == null).toList();
+            act(random.pick(down.isEmpty() || random.chance(0.4) ? all : down));
+            world.pause();
+            if (random.chance(0.4)) {
+                world.await(3_500, () -> false);
+            }
+        }
+        world.partition(false);
+        world.machines.subList(0, size).stream()
+                .filter(machine -> machine.node == null)
+                .forEach(OperatedMachine::restart);
+        world.await(8_000, () -> false);
+        Map<OperatedMachine, Long> serving = world.serving();
+        serving.forEach((one, first) -> serving.forEach((other, second) -> world.require(
+                world.history.areOnOnePath(first, second)
+                        || world.mayMix
+                        || !one.named.contains(other.address())
+                        || !other.named.contains(one.address()),
+                "NoSplitBrain",
+                one + " and " + other + " name each other, and serve different histories")));
+        world.machines.forEach(world::checkFailure);
+        boolean flawless =
+                seeding != 1 && edited.isEmpty() && world.machines.stream().noneMatch(machine -> machine.wasErased);
+        world.require(!flawless || !serving.isEmpty(), "Liveness", "no node serves");
+    }
+
+    private void act(OperatedMachine machine) {
+        int choice = random.below(10);
+        if (machine.node == null && choice < 8) {
+            machine.restart();
+        } else if (choice < 2 && erases) {
+            erase(machine);
+        } else if (choice < 4 && editsLists) {
+            editLists(machine);
+        } else if (choice < 6 && size < OperatedWorld.MACHINES && machine.runs() && machine.hasEntries()) {
+            OperatedMachine added = world.machines.get(size++);
+            added.settings =
+                    builder -> builder.self(added.number, added.address()).join();
+            added.restart();
+            MembershipStep step = new MembershipStep.AddVoter(NodeId.of(added.number), MemberInfo.at(added.address()));
+            requireNonNull(machine.node).changeMembership(MembershipChange.of(step), Duration.ofSeconds(5));
+        } else if (choice == 9) {
+            world.partition(!world.isPartitioned());
+        } else {
+            machine.kill();
+        }
+    }
+
+    private void erase(OperatedMachine machine) {
+        NodeId id = NodeId.of(machine.number);
+        RaftStatus data = machine.data();
+        for (OperatedMachine other : world.machines) {
+            world.mayMix |= data != null
+                    && data.term() > 0
+                    && other != machine
+                    && other.hasEntries()
+                    && machine.members().isMember(NodeId.of(other.number))
+                    && !knowsFolder(other, id);
+        }
+        world.mayFork |= world.mayMix;
+        machine.erase();
+        machine.restart();
+    }
+
+    private static boolean knowsFolder(OperatedMachine machine, NodeId id) {
+        RaftStatus data = requireNonNull(machine.data());
+        return machine.members().infoOf(id).incarnation() != 0
+                && data.membership().index() <= data.commitIndex();
+    }
+
+    private void editLists(OperatedMachine machine) {
+        if (random.chance(0.7)) {
+            size = Math.min(OperatedWorld.MACHINES, size + 2);
+            world.machines.subList(0, size).forEach(each -> configure(each, world.machines.subList(0, size)));
+            if (random.chance(0.5)) {
+                world.machines.forEach(OperatedMachine::kill);
+            }
+        } else {
+            configure(
+                    machine,
+                    world.machines.stream()
+                            .filter(other -> other == machine || random.chance(0.4))
+                            .toList());
+        }
+        machine.kill();
+    }
+
+    private void configure(OperatedMachine machine, List<OperatedMachine> list) {
+        if (!list.equals(world.machines.subList(0, firstSize))) {
+            edited.add(machine);
+        }
+        machine.settings = builder -> {
+            builder.self(machine.number, machine.address());
+            list.stream().filter(peer -> peer != machine).forEach(peer -> builder.peer(peer.number, peer.address()));
+            if (seeds.containsKey(machine) && !machine.hasEntries()) {
+                builder.initialState(seeds.get(machine));
+            }
+        };
+    }
+
+    /** A node with an erased disk or another list can bootstrap a second group if it reaches no member of the first. */
+    private void watchLimits() {
+        for (OperatedMachine machine : world.machines) {
+            if (!world.mayFork
+                    && (machine.wasErased || edited.contains(machine))
+                    && machine.runs()
+                    && !machine.hasEntries()
+                    && !machine.members().isNone()) {
+                world.mayFork = world.running().stream().noneMatch(other -> prevents(other, machine));
+            }
+        }
+    }
+
+    private static boolean prevents(OperatedMachine survivor, OperatedMachine empty) {
+        NodeId id = NodeId.of(empty.number);
+        return survivor.isolated == empty.isolated
+                && survivor.hasEntries()
+                && knowsFolder(survivor, NodeId.of(survivor.number))
+                && ((empty.wasErased && knowsFolder(survivor, id))
+                        || (empty.members().isMember(NodeId.of(survivor.number))
+                                && !survivor.members().isMember(id)));
+    }
+}
