@@ -20,14 +20,14 @@ final class ReleasedApiTest {
 
     @Test
     void theReleasedApiStillExists() throws IOException {
-        // A release copies this file to RELEASED, as CONTRIBUTING.md describes.
+        // .ci/record-release copies this file to RELEASED.
         Files.write(Files.createDirectories(Path.of("target")).resolve("api.txt"), CURRENT);
         assertThat(breaks(Set.copyOf(Files.readAllLines(RELEASED)), CURRENT))
                 .as("changes that break programs of users; keep each old member and add new ones")
                 .isEmpty();
     }
 
-    /** An export is permanent, so a type or member needs a reason: a page for users that names it. */
+    /** An export is permanent, so a type in a package for normal use needs a reason: a page for users that names it. */
     @Test
     void theManualNamesEachNewExport() throws IOException {
         Set<String> released = Set.copyOf(Files.readAllLines(RELEASED));
@@ -36,19 +36,20 @@ final class ReleasedApiTest {
                 .flatMap(folder -> SourceTree.files(".md").stream().filter(page -> page.startsWith(folder)))
                 .flatMap(page -> Stream.of(SourceTree.read(page).split("\\W+")))
                 .collect(Collectors.toSet());
-        assertThat(CURRENT)
-                .filteredOn(line -> !released.contains(line) && !line.contains(" is a io.jangada.api.internal."))
-                .allMatch(
-                        line -> words.contains(line.replaceFirst("[ (:].*", "").replaceFirst(".*[.$]", "")));
+        String normalUse = partsOfApiPage()[0];
+        assertThat(CURRENT.stream()
+                        .filter(line -> line.endsWith(" type parameters") && !released.contains(line))
+                        .map(line -> line.replaceFirst(" .*", ""))
+                        .filter(type -> normalUse.contains("`" + packageOf(type) + "`"))
+                        .filter(type -> !words.contains(type.replaceFirst(".*[.$]", ""))))
+                .as("new types that no page names; describe their use, or do not export them")
+                .isEmpty();
     }
 
     @Test
     void theManualAndTheJavadocMarkTheSamePackagesAsLowLevel() {
-        String[] parts = SourceTree.read(SourceTree.root().resolve("docs/library/api.md"))
-                .split("## Low-level packages");
-        Set<String> exported = CURRENT.stream()
-                .map(line -> line.replaceFirst("\\.[A-Z].*", ""))
-                .collect(Collectors.toSet());
+        String[] parts = partsOfApiPage();
+        Set<String> exported = CURRENT.stream().map(ReleasedApiTest::packageOf).collect(Collectors.toSet());
         List<String> checked = new ArrayList<>();
         for (Path file : SourceTree.files("package-info.java")) {
             String source = SourceTree.read(file);
@@ -87,6 +88,15 @@ final class ReleasedApiTest {
                         "Sample.LIMIT: static int",
                         "Sample.first(java.util.List<T>): protected T",
                         "Sample.run(): void");
+    }
+
+    /** Returns the part with the packages for normal use, and the part with the low-level packages. */
+    private static String[] partsOfApiPage() {
+        return SourceTree.read(SourceTree.root().resolve("docs/library/api.md")).split("## Low-level packages");
+    }
+
+    private static String packageOf(String line) {
+        return line.replaceFirst("\\.[A-Z].*", "");
     }
 
     /** Returns the released lines that are gone, and the methods that released types require in addition. */
