@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows docs/upgrading.md with real builds of the earlier releases, under load. */
 @Tag("release")
@@ -34,7 +34,7 @@ final class ServerUpgradeTest {
     private static final int MISSED_CHANGES = 100;
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("io.jangada.verify.process.Release#selected")
     void aClusterUpgradesMemberByMemberAndGoesBack(Release old, @TempDir Path folder) throws IOException {
         HistoryRecorder<Op, Answer> recorder = new HistoryRecorder<>(System::nanoTime);
         try (RealCluster cluster = RealCluster.start(old, 3, folder, SMALL_LOG);
@@ -48,7 +48,7 @@ final class ServerUpgradeTest {
             restarts.lead(2);
             restarts.goBack(old, 0);
             restarts.upgrade(0, 1, 2);
-            if (old == Release.V0_3_0) {
+            if (old.readsCurrentFolders()) {
                 restarts.goBack(old, 0, 1, 2);
                 restarts.upgrade(0, 1, 2);
             }
@@ -85,7 +85,7 @@ final class ServerUpgradeTest {
         void goBack(Release old, int... members) throws IOException {
             for (int member : members) {
                 stop(member).use(old);
-                if (old != Release.V0_3_0) {
+                if (!old.readsCurrentFolders()) {
                     Files.move(cluster.storeOf(member), cluster.dataOf(member).resolveSibling("kv-" + count));
                 }
                 start(member);

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows docs/upgrading.md with hosts and single nodes, under load. The program is compiled against a real build of an
@@ -54,8 +56,16 @@ final class LibraryUpgradeTest {
         starts.forEach(InteractiveProcess::close);
     }
 
+    static Stream<Arguments> upgrades() {
+        // The program needs hosts, which 0.1.0 lacks.
+        return Release.selected().stream()
+                .filter(old -> old != Release.V0_1_0)
+                .flatMap(old -> Stream.of(
+                        Arguments.of(old, "host", old.readsCurrentFolders()), Arguments.of(old, "node", true)));
+    }
+
     @ParameterizedTest
-    @CsvSource({"V0_2_0, host, false", "V0_2_0, node, true", "V0_3_0, host, true", "V0_3_0, node, true"})
+    @MethodSource("upgrades")
     void aGroupUpgradesMemberByMember(Release old, String kindOfMember, boolean canGoBack) throws IOException {
         kind = kindOfMember;
         compileAgainst(old);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** An earlier release. Its first use builds it from the history of this repository, in {@code target/releases}. */
 public enum Release {
@@ -40,6 +41,23 @@ public enum Release {
         this.number = number;
         this.serverModule = serverModule;
         this.serverProgram = String.join(" ", serverProgram);
+    }
+
+    /** Returns the releases to test: all, or the one that a property like {@code -Dupgrade.from=0.1.0} names. */
+    public static List<Release> selected() {
+        String wanted = System.getProperty("upgrade.from");
+        List<Release> selected = Stream.of(values())
+                .filter(release -> wanted == null || release.number.equals(wanted))
+                .toList();
+        assertThat(selected)
+                .as("-Dupgrade.from=%s must name a release in docs/upgrading.md", wanted)
+                .isNotEmpty();
+        return selected;
+    }
+
+    /** Returns whether this release opens the store of a server and the folder of a host that this build wrote. */
+    public boolean readsCurrentFolders() {
+        return compareTo(V0_3_0) >= 0;
     }
 
     /** Returns the class path of the server, which includes the library. */
