@@ -205,6 +205,7 @@ final class OperatedMachine implements Site {
 
     private final class Turns {
         private final Worker worker;
+        private final int start = starts;
         private long plannedNanos = Long.MAX_VALUE;
 
         Turns(Worker worker) {
@@ -212,7 +213,7 @@ final class OperatedMachine implements Site {
         }
 
         void plan(long atNanos) {
-            if (atNanos < plannedNanos) {
+            if (atNanos < plannedNanos && start == starts) {
                 plannedNanos = atNanos;
                 later(atNanos - world.now(), () -> {
                     if (plannedNanos == atNanos) {

@@ -140,6 +140,7 @@ final class OperatorWithList {
                         && machine.members().equals(listed().get(0).members())
                         && machine.members().members().size() == size
                         && !machine.members().isJoint()
+                        && machine.members().isVoter(machine.status().raft().leader())
                         && listed().stream().allMatch(other -> hasMemberAt(machine, other)));
     }
 
@@ -175,7 +176,9 @@ final class OperatorWithList {
                     world.pause();
                 }
             }
-            if (world.await(12_000, this::isComplete) && !world.await(1_200, () -> !isComplete())) {
+            // A node reports its leader until its election timeout.
+            world.await(1_200, () -> false);
+            if (world.await(12_000, this::isComplete)) {
                 return;
             }
             followAdvice();
@@ -225,7 +228,11 @@ final class OperatorWithList {
             RaftStatus status = machine.status().raft();
             if (status.lastIndex() == 0) {
                 world.mayFork = world.mayFork || mayBootstrapAgain(machine);
-            } else if (status.leads() && status.commitIndex() == status.lastIndex() && !world.mayFork && isSettled()) {
+            } else if (status.leads()
+                    && machine.status().ready()
+                    && status.commitIndex() == status.lastIndex()
+                    && !world.mayFork
+                    && isSettled()) {
                 checkRemovals(machine);
             }
         }

@@ -255,6 +255,7 @@ public final class PeerSurvey {
                 && other.settings().cluster() == own.settings().cluster()
                 && !other.membersAt(own.address()).isEmpty()) {
             claimants.addAll(other.addresses());
+            claimants.add(other.address());
         }
     }
 

@@ -1,0 +1,154 @@
+package io.jangada;
+
+import static io.jangada.MemberListTest.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.ports.FreePorts;
+import io.jangada.storage.PortableSnapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes with ids whose settings or initial states differ, over TCP. */
+@Timeout(180)
+class SplitBrainTest {
+    private final Path folder;
+    private final List<String> addresses = FreePorts.addresses(6);
+    private Resources running = new Resources();
+    private boolean hosted;
+
+    SplitBrainTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stopAll() throws IOException {
+        running.close();
+        running = new Resources();
+    }
+
+    private Jangada<String> builder(int id, int size) throws IOException {
+        return builder(id, size, 0);
+    }
+
+    private Jangada<String> builder(int id, int size, int shift) throws IOException {
+        Path directory = folder.resolve("n" + id);
+        String address = addresses.get(shift + id - 1);
+        Jangada<String> builder = Jangada.builder(new Lines()).self(id, address).directory(directory);
+        if (hosted) {
+            RaftHost host = RaftHost.builder()
+                    .self(NodeId.of(id), address)
+                    .directory(directory)
+                    .start();
+            running.add(host::close);
+            builder = host.group(new GroupId(7), new Lines());
+        }
+        for (int peer = 1; peer <= size; peer++) {
+            builder = peer == id ? builder : builder.peer(peer, addresses.get(shift + peer - 1));
+        }
+        return builder;
+    }
+
+    private RaftNode<String> start(Jangada<String> builder) throws IOException {
+        RaftNode<String> node = builder.requestTimeout(Duration.ofMinutes(1)).start();
+        running.add(node::close);
+        return node;
+    }
+
+    private static String write(RaftNode<String> node) throws Exception {
+        return node.propose(new byte[1]).get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoneMemberStopsIfItsNewPeersHaveBootstrappedWithoutIt(boolean onHosts) throws Exception {
+        hosted = onHosts;
+        write(start(builder(1, 1)));
+        stopAll();
+        RaftNode<String> second = start(builder(2, 3));
+        start(builder(3, 3)).readBarrier().get();
+        second.readBarrier().get();
+
+        NodeStatus first = await(start(builder(1, 3)), status -> status.failure() != null);
+        assertThat(first.failure()).hasMessageContainingAll("split brain", addresses.get(0), addresses.get(2));
+        assertThat(second.readBarrier()).succeedsWithin(Duration.ofMinutes(1));
+
+        stopAll();
+        assertThat(write(start(builder(1, 3)))).isEqualTo("2");
+    }
+
+    @Test
+    void twoLoneMembersServeUntilBothNameTheOther() throws Exception {
+        write(start(builder(1, 0)));
+        write(start(builder(2, 0)));
+        stopAll();
+        RaftNode<String> second = start(builder(2, 0));
+        RaftNode<String> first = start(builder(1, 2));
+        assertThat(List.of(write(first), write(second))).containsOnly("2");
+
+        second.close();
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        for (RaftNode<String> node : List.of(first, start(builder(2, 2)))) {
+            node.onStatusChange(status -> Optional.ofNullable(status.failure()).ifPresent(failure::complete));
+        }
+        assertThat(failure.get()).hasMessageContaining("split brain");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeWithAnInitialStateDoesNotFollowAGroupWithout(boolean onHosts) throws Exception {
+        hosted = onHosts;
+        PortableSnapshot.write(new Lines().snapshot().orElseThrow(), folder.resolve("backup"));
+        start(builder(1, 3));
+        start(builder(2, 3)).readBarrier().get();
+        try (LogLines log = new LogLines("io.jangada")) {
+            RaftNode<String> third = start(builder(3, 3).initialState(folder.resolve("backup")));
+            log.await("different initial states");
+            assertThat(third.status().raft().lastIndex()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aRejectedNodeJoinsWithAnotherFolder() throws Exception {
+        RaftNode<String> first = start(builder(1, 1));
+        write(first);
+        try (RaftNode<String> wrong = start(builder(2, 2))) {
+            await(wrong, status -> !status.rejectedBy().isNone());
+        }
+        MembershipStep add = new MembershipStep.AddVoter(NodeId.of(2), MemberInfo.at(addresses.get(1)));
+        CompletableFuture<?> added = first.changeMembership(MembershipChange.of(add), Duration.ofMinutes(1));
+        // Lets some heartbeat intervals pass, in which the leader could store the rejected folder.
+        Thread.sleep(300);
+        start(builder(2, 0).directory(folder.resolve("new")).join());
+        assertThat(added).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void allMembersMoveToNewAddresses() throws Exception {
+        List<RaftNode<String>> nodes = List.of(start(builder(1, 2)), start(builder(2, 2)));
+        StableLeader.await(nodes);
+        write(nodes.get(0));
+        stopAll();
+        start(builder(2, 2, 3).membersMoved(true));
+        RaftNode<String> first = start(builder(1, 2, 3).membersMoved(true));
+        await(first, status -> status.raft().currentMembership().info().values().stream()
+                .allMatch(info -> addresses.indexOf(info.address()) >= 3));
+        assertThat(write(first)).isEqualTo("2");
+    }
+}
