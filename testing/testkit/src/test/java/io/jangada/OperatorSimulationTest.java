@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.StateSnapshot;
 import io.jangada.storage.PortableSnapshot;
+import io.jangada.testkit.check.SafetyViolation;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,30 +15,51 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Simulates what people do to a group: any order of starts, erased disks, edited lists and different backups. */
 public class OperatorSimulationTest {
     private final Map<String, Integer> events = new TreeMap<>();
 
-    /** Runs seeds, and returns the report of each failure. Odd seeds use a list, and even ones ids. */
-    public List<String> run(Path folder, long first, long count, int maxFailures) throws IOException {
-        List<Path> backups = List.of(folder.resolve("backup-1"), folder.resolve("backup-2"));
-        for (int i = 0; i < backups.size(); i++) {
-            PortableSnapshot.write(StateSnapshot.of(OperatedHistory.bytesOf(-1L - i)), backups.get(i));
+    private static final List<Path> BACKUPS = List.of(backupOf(-1), backupOf(-2));
+
+    private static Path backupOf(long state) {
+        try {
+            Path file = Files.createTempFile("state" + state + "-", null);
+            file.toFile().deleteOnExit();
+            PortableSnapshot.write(StateSnapshot.of(OperatedHistory.bytesOf(state)), file);
+            return file;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the violated property and the trace of a seed; empty if it passes. */
+    public static String failureOf(long seed) {
+        return failureOf(seed, new OperatedWorld(seed));
+    }
+
+    private static String failureOf(long seed, OperatedWorld world) {
+        try {
+            if (seed % 2 == 0) {
+                new OperatorWithIds(world, BACKUPS).run();
+            } else {
+                new OperatorWithList(world, BACKUPS).run();
+            }
+            return "";
+        } catch (SafetyViolation e) {
+            return e.getMessage() + "\n" + world.describe();
+        } catch (RuntimeException | AssertionError e) {
+            return "NoFailure: " + e + ": " + e.getCause() + "\n" + world.describe();
+        }
+    }
+
+    private List<String> run(long first, long count, int maxFailures) {
         List<String> failures = new ArrayList<>();
         for (long seed = first; seed < first + count && failures.size() < maxFailures; seed++) {
             OperatedWorld world = new OperatedWorld(seed);
-            try {
-                if (seed % 2 == 0) {
-                    new OperatorWithIds(world, backups).run();
-                } else {
-                    new OperatorWithList(world, backups).run();
-                }
-            } catch (RuntimeException | AssertionError e) {
-                failures.add("\n-Dsim.from=" + seed + ": " + e + (e.getCause() == null ? "" : ": " + e.getCause())
-                        + "\n" + world.describe());
+            String failure = failureOf(seed, world);
+            if (!failure.isEmpty()) {
+                failures.add("\n-Dsim.from=" + seed + ": " + failure);
             }
             world.events.add(world.mayMix ? "loss unnoticed" : world.mayFork ? "beyond a limit" : "within the limits");
             world.events.forEach(event -> events.merge(event, 1, Integer::sum));
@@ -46,8 +70,8 @@ public class OperatorSimulationTest {
     }
 
     @Test
-    void theFirstSeeds(@TempDir Path folder) throws IOException {
-        assertThat(run(folder, 1, 200, 1)).isEmpty();
+    void theFirstSeeds() {
+        assertThat(run(1, 200, 1)).isEmpty();
         assertThat(events)
                 .containsKeys(
                         "member erased",
@@ -62,12 +86,8 @@ public class OperatorSimulationTest {
 
     @Test
     @Tag("long")
-    void manyFreshSeeds(@TempDir Path folder) throws IOException {
-        assertThat(run(
-                        folder,
-                        Long.getLong("sim.from", System.currentTimeMillis()),
-                        Long.getLong("sim.count", 10_000),
-                        12))
+    void manyFreshSeeds() {
+        assertThat(run(Long.getLong("sim.from", System.currentTimeMillis()), Long.getLong("sim.count", 10_000), 12))
                 .isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.OperatorSimulationTest;
 import io.jangada.testkit.check.SafetyViolation;
 import io.jangada.testkit.explore.Worlds;
 import io.jangada.testkit.lab.defects.DefectiveCopy;
@@ -73,7 +74,9 @@ final class KnownBugSearch {
 
     /** Returns the violation of this seed, beginning with the name of its checker; empty if there is none. */
     private static String run(KnownBug bug, long seed) {
-        if (bug.needsOnlyALog()) {
+        if ("erased".equals(bug.note("disks"))) {
+            return OperatorSimulationTest.failureOf(seed);
+        } else if (bug.needsOnlyALog()) {
             return describe(LogDecayRun.of(seed, false).violation());
         }
         String lasting = bug.note("lasting");
