@@ -63,6 +63,8 @@ class GroupNamesTest {
     private static final List<String> ABOUT_ALL_GROUPS = List.of(
             "BulkLink",
             "GuardedExecutor",
+            "OwnAddress",
+            "PeerSurvey",
             "IncomingConnection",
             "IncomingConnections",
             "MemberDirectory",

@@ -160,9 +160,8 @@ public final class Roles {
         // A leader appends a membership only after the previous one is committed.
         long committed =
                 Math.max(context.log.commitIndex(), context.memberships.latest().index() - 1);
-        if (known.isMember(context.self())
-                && known.identity()
-                        == context.memberships.at(committed).membership().identity()) {
+        long identity = context.memberships.at(committed).membership().identity();
+        if (known.identity() == identity && known.isMember(context.self())) {
             return known;
         }
         return new Membership(known.voters(), known.learners(), known.outgoing(), known.promotions(), known.info());
