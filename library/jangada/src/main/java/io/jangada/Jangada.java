@@ -7,6 +7,7 @@ import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
+import io.jangada.api.Witness;
 import io.jangada.api.internal.GroupErrors;
 import io.jangada.api.spi.SnapshotStore;
 import io.jangada.api.spi.Storage;
@@ -436,6 +437,10 @@ public final class Jangada<R> {
      */
     public RaftNode<R> start() throws IOException {
         if (settings.list != null) {
+            if (stateMachine instanceof Witness || (stores.customLog != null && stores.customSnapshots != null)) {
+                throw new IllegalStateException(
+                        "Cannot use members() for a witness, or with two custom stores. Use self() and peer()");
+            }
             ListedStart.identify(settings.list, settings, stores, endpoint, new SecureRandom().nextLong());
         }
         return onHost != null

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** Records the log lines of a package, from the level INFO, until it is closed. */
-final class LogLines implements AutoCloseable {
+public final class LogLines implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
     private final Level level;
@@ -20,7 +20,7 @@ final class LogLines implements AutoCloseable {
         }
     };
 
-    LogLines(String packageName) {
+    public LogLines(String packageName) {
         logger = (Logger) LoggerFactory.getLogger(packageName);
         level = logger.getLevel();
         appender.start();
@@ -37,7 +37,7 @@ final class LogLines implements AutoCloseable {
     }
 
     /** Waits for a line that contains the text, and returns it. */
-    String await(String text) throws InterruptedException {
+    public String await(String text) throws InterruptedException {
         while (with(text).isEmpty()) {
             Thread.sleep(10);
         }

@@ -101,6 +101,7 @@ final class OperatedMachine implements Site {
         Jangada<Long> builder = new Jangada<>(state, ofNode, stores, null, null)
                 .timing(Timing.ofMillis(150, 500, 1_000))
                 .snapshots(world.snapshots)
+                .limits(world.limits)
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(2));
         settings.accept(builder);
         endpoint = new PeerSettings();

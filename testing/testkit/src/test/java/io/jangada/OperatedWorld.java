@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.core.RaftStatus;
+import io.jangada.core.config.Limits;
 import io.jangada.core.model.Membership;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.testkit.check.SafetyViolation;
@@ -23,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 /** The machines, clients and checks of a run with an operator ({@code docs/internals/simulation.md}). */
 final class OperatedWorld {
     static final int MACHINES = 5;
+    static final Limits SMALL_APPENDS = Limits.DEFAULT.withMaxAppendBytes(100).withMaxInflightAppends(1);
     private static final long STEP_MILLIS = 20;
 
     final Scheduler clock = new Scheduler();
     final SimRandom random;
     final OperatedHistory history = new OperatedHistory(this::mixed);
     final List<OperatedMachine> machines = new ArrayList<>();
-    final SnapshotPolicy snapshots;
+    SnapshotPolicy snapshots;
+    Limits limits;
 
     /** The rare events of this run. */
     final Set<String> events = new TreeSet<>();
@@ -59,6 +62,7 @@ final class OperatedWorld {
         random = new SimRandom(seed);
         meanDelayNanos = random.pick(List.of(200_000L, 2_000_000L, 10_000_000L));
         snapshots = random.chance(0.3) ? new SnapshotPolicy(12, 1 << 20) : SnapshotPolicy.DEFAULT;
+        limits = seed % 3 == 0 ? SMALL_APPENDS : Limits.DEFAULT;
         for (int number = 1; number <= MACHINES; number++) {
             machines.add(new OperatedMachine(this, number));
         }

@@ -59,10 +59,14 @@ public record NodeStatus(
         this(health, raft, appliedIndex, failure, DiskStatus.WELL);
     }
 
-    /** Returns whether this node votes and has a leader. Only then may a deployment stop the next member. */
+    /**
+     * Returns whether this node votes, and has a leader and an intact log. Only then may a deployment stop the next
+     * member.
+     */
     public boolean ready() {
         return health == Health.RUNNING
                 && waitingFor == null
+                && raft.damage().isNone()
                 && !raft.leader().isNone()
                 && raft.currentMembership().isVoter(raft.self());
     }

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Sends the questions of {@link TcpTransport#ask}. They are rare, so each has a connection and a blocking thread. */
 final class Questions {
-    private static final int THREADS = 8;
+    private static final int THREADS = 16;
+    private static final int MAX_WAITING = 16_384;
 
     private final TransportContext context;
     private final String ownAddress;
@@ -29,7 +30,7 @@ final class Questions {
                 THREADS,
                 1,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
+                new LinkedBlockingQueue<>(MAX_WAITING),
                 task -> {
                     Thread thread =
                             new Thread(task, "jangada-" + context.config().self() + "-question");

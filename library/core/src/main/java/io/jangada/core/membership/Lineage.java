@@ -57,7 +57,20 @@ public record Lineage(Stage stage, MembershipAt latest) {
 
     /** Returns whether this log has an identity or the incarnations of a majority, which overlaps any other one. */
     public boolean hasEvidence() {
-        return !isEmpty() && (identity() != 0 || Quorum.isMajority(members(), node -> folderOf(node) != 0));
+        return !isEmpty() && (identity() != 0 || knowsMajority());
+    }
+
+    private boolean knowsMajority() {
+        return Quorum.isMajority(members(), node -> folderOf(node) != 0);
+    }
+
+    /** Returns whether the other log can continue this one. A voter never loses its incarnation. */
+    private boolean mayPrecede(Lineage other) {
+        boolean possible = latest.index() < other.latest.index();
+        for (NodeId voter : other.members().voters()) {
+            possible &= folderOf(voter) == 0 || other.members().infoOf(voter).incarnation() != 0;
+        }
+        return possible;
     }
 
     public Relation relationTo(Lineage other) {
@@ -76,7 +89,11 @@ public record Lineage(Stage stage, MembershipAt latest) {
         }
         if (identity() != 0 && identity() == other.identity()) {
             // Two starts from one backup have one identity. In a later membership, an id can have a new folder.
-            return contradicts && latest.index() == other.latest.index() ? Relation.OTHER : Relation.SAME;
+            if (contradicts && latest.index() == other.latest.index()) {
+                return Relation.OTHER;
+            }
+            boolean disjoint = !shares && knowsMajority() && other.knowsMajority();
+            return disjoint && !mayPrecede(other) ? Relation.UNKNOWN : Relation.SAME;
         } else if (contradicts
                 || stage == Stage.SEEDED
                 || other.stage == Stage.SEEDED

@@ -133,6 +133,10 @@ public final class BootstrapRules {
                         + " them again");
             }
         }
+        if (best.leads() && own.recoveryCode().equals(recovery)) {
+            // The code would still be valid in a later partition.
+            return waitFor("a restart without the recovery code, because the group has its quorum");
+        }
         return best.leads() ? follow(best) : withoutLeader(best, recovery);
     }
 

@@ -60,9 +60,9 @@ public record InstanceReport(
         return !lineage.isEmpty() && (!leader.isNone() || members().voters().equals(List.of(id)));
     }
 
-    /** Returns a text that is valid only for this data folder, and only until its group has another election. */
+    /** Returns a text that is valid only for this data folder, and only until it has another entry or term. */
     public String recoveryCode() {
-        return id + "-" + term;
+        return id + "-" + (term + lastIndex);
     }
 
     /** Returns the addresses of the members that pass a test. */

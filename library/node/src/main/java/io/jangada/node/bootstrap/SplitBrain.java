@@ -15,12 +15,19 @@ public final class SplitBrain {
 
     /** Returns why an instance must stop after this answer from an address that it names, or null. */
     public static @Nullable String reasonToStop(InstanceReport own, InstanceReport other) {
-        if (!other.serves() || !own.isOfOtherGroup(other)) {
+        // A new member that replays the log can still have the identity from before a recovery.
+        if (!own.members().isMember(own.id())
+                || !other.members().isMember(other.id())
+                || !other.serves()
+                || !own.isOfOtherGroup(other)) {
             return null;
         }
-        // The folder at that address has replaced a member of this group.
+        // The other group may reuse the addresses of lost members of this one.
         Set<String> ours = own.joinedAddresses();
-        ours.remove(other.address());
+        ours.removeAll(other.joinedAddresses());
+        if (!own.address().equals(other.address())) {
+            ours.add(own.address());
+        }
         boolean claimed = !Collections.disjoint(other.addresses(), ours);
         boolean named = !Collections.disjoint(other.settings().named(), ours);
         if (!claimed && (!named || own.addresses().contains(other.address()))) {

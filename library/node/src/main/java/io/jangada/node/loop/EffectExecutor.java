@@ -25,6 +25,7 @@ import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
 import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -54,7 +55,7 @@ public final class EffectExecutor<R> {
     private volatile long passedToApplier;
 
     private boolean identityIsUncommitted;
-    private Map<NodeId, String> newAddresses = Map.of();
+    private final Map<NodeId, String> newAddresses = new HashMap<>();
     private Outbox outbox = new Outbox();
     private BiConsumer<String, Throwable> onFailure = (what, cause) -> {};
 
@@ -194,6 +195,7 @@ public final class EffectExecutor<R> {
         Membership members = raft.knownMembership();
         identityIsUncommitted =
                 members.identity() != raft.status().currentMembership().identity();
+        members.info().forEach((node, info) -> newAddresses.remove(node, info.address()));
         if (!members.isNone()) {
             transport.members(
                     group,
@@ -203,10 +205,10 @@ public final class EffectExecutor<R> {
         }
     }
 
-    /** Makes the transport use these addresses in place of those in the membership. */
+    /** Makes the transport use these addresses until the membership has them. */
     void connectTo(Map<NodeId, String> addresses) {
-        if (!addresses.equals(newAddresses)) {
-            newAddresses = addresses;
+        if (!addresses.isEmpty()) {
+            newAddresses.putAll(addresses);
             connectToMembers();
         }
     }

@@ -1,5 +1,7 @@
 package io.jangada.node.loop;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.api.internal.SafeText;
 import io.jangada.api.spi.Clock;
 import io.jangada.core.Raft;
@@ -142,7 +144,7 @@ public final class PeerSurvey {
     /** Starts a round if one is due. Returns the time of the next call. */
     long check(long nowNanos) {
         RaftStatus status = loop.raftStatus();
-        if (setup == null || Objects.equals(status.membership(), complete)) {
+        if (setup == null || Objects.equals(status.membership(), complete) || leavesItToTheLeader(setup, status)) {
             return Long.MAX_VALUE;
         } else if (waitingFor != null && !status.leader().isNone() && votes(report(setup))) {
             hasVoted = true;
@@ -157,11 +159,22 @@ public final class PeerSurvey {
         return busy ? Long.MAX_VALUE : nextNanos;
     }
 
+    /** The followers of a host stay idle. If their leader stops, the next one asks. */
+    private boolean leavesItToTheLeader(SurveySetup with, RaftStatus status) {
+        return with.hosted()
+                && !status.leads()
+                && !delaysElection
+                && !with.settings().moved();
+    }
+
     /** The change that gives a new member its vote must be complete, or the group would need the previous member. */
     private boolean votes(InstanceReport own) {
         boolean settled = own.lineage().latest().index() <= own.commitIndex()
                 && !own.members().isJoint();
-        return (hasVoted || settled)
+        return (hasVoted
+                        || (settled
+                                && !own.recoveryCode()
+                                        .equals(requireNonNull(setup).recovery())))
                 && !own.leader().isNone()
                 && !own.settings().leaves()
                 && own.members().voters().contains(own.id())
@@ -173,6 +186,9 @@ public final class PeerSurvey {
         if (!votes(own) || !BootstrapRules.stepsFor(own, own).isEmpty()) {
             doubts.addAll(own.addresses());
             doubts.addAll(claimants);
+            if (own.lineage().isEmpty()) {
+                doubts.addAll(own.settings().removed());
+            }
             doubts.add(own.address());
         }
         for (PeerProgress peer : raft.progress(nowNanos)) {
@@ -184,7 +200,8 @@ public final class PeerSurvey {
     }
 
     private SortedSet<String> doubtsOfPeers(SurveySetup with, InstanceReport own) {
-        SortedSet<String> doubts = with.hosted() ? new TreeSet<>() : own.addresses();
+        SortedSet<String> doubts =
+                own.addresses(node -> !with.hosted() || own.members().isVoter(node));
         doubts.removeAll(own.joinedAddresses());
         doubts.addAll(outsiders(own));
         if (own.settings().moved()
@@ -263,7 +280,7 @@ public final class PeerSurvey {
         if (own.settings().moved()) {
             executor.connectTo(rules.memberAddresses());
         }
-        Decision decision = rules.decide(with.recovery());
+        Decision decision = rules.decide(hasVoted ? "" : with.recovery());
         Action action = decision.action();
         String reason = action == Action.NOTHING || (hasVoted && votes(own)) ? null : decision.waitingFor();
         if (action == Action.REQUEST_CHANGE

@@ -1,8 +1,13 @@
-package io.jangada;
+package io.jangada.members;
 
-import static io.jangada.MemberListTest.await;
+import static io.jangada.members.MemberListTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.Jangada;
+import io.jangada.Lines;
+import io.jangada.LogLines;
+import io.jangada.RaftHost;
+import io.jangada.StableLeader;
 import io.jangada.api.GroupId;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
@@ -15,10 +20,13 @@ import io.jangada.storage.PortableSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SplitBrainTest {
     private final Path folder;
     private final List<String> addresses = FreePorts.addresses(6);
-    private Resources running = new Resources();
+    private final Deque<AutoCloseable> running = new ArrayDeque<>();
     private boolean hosted;
 
     SplitBrainTest(@TempDir Path folder) {
@@ -38,9 +46,10 @@ class SplitBrainTest {
     }
 
     @AfterEach
-    void stopAll() throws IOException {
-        running.close();
-        running = new Resources();
+    void stopAll() throws Exception {
+        while (!running.isEmpty()) {
+            running.removeLast().close();
+        }
     }
 
     private Jangada<String> builder(int id, int size) throws IOException {
@@ -56,7 +65,7 @@ class SplitBrainTest {
                     .self(NodeId.of(id), address)
                     .directory(directory)
                     .start();
-            running.add(host::close);
+            running.add(host);
             builder = host.group(new GroupId(7), new Lines());
         }
         for (int peer = 1; peer <= size; peer++) {
@@ -67,7 +76,7 @@ class SplitBrainTest {
 
     private RaftNode<String> start(Jangada<String> builder) throws IOException {
         RaftNode<String> node = builder.requestTimeout(Duration.ofMinutes(1)).start();
-        running.add(node::close);
+        running.add(node);
         return node;
     }
 
@@ -91,6 +100,22 @@ class SplitBrainTest {
 
         stopAll();
         assertThat(write(start(builder(1, 3)))).isEqualTo("2");
+    }
+
+    @Test
+    @Tag("slow")
+    void aLeaderOnAHostStopsIfTheMembershipsOfTwoGroupsOverlap() throws Exception {
+        hosted = true;
+        start(builder(1, 3));
+        start(builder(2, 3)).readBarrier().get();
+        stopAll();
+        start(builder(3, 1).peer(4, addresses.get(3)));
+        start(builder(4, 1).peer(3, addresses.get(2))).readBarrier().get();
+        try (LogLines log = new LogLines("io.jangada")) {
+            start(builder(1, 3));
+            start(builder(2, 3));
+            assertThat(log.await("split brain")).contains(addresses.subList(0, 4));
+        }
     }
 
     @Test

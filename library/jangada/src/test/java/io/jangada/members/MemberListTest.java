@@ -1,11 +1,17 @@
-package io.jangada;
+package io.jangada.members;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.Jangada;
+import io.jangada.Lines;
+import io.jangada.LocalNetwork;
+import io.jangada.MemberList;
+import io.jangada.StableLeader;
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.api.Witness;
 import io.jangada.ports.FreePorts;
 import io.jangada.storage.PortableSnapshot;
 import io.jangada.transport.PeerTls;
@@ -214,6 +220,9 @@ class MemberListTest {
         for (String bad : List.of("a", "a:0", "0.0.0.0:1", "[::]:1", "a:1,b:2", "http://a:1", "B:1")) {
             assertThatThrownBy(() -> MemberList.of(List.of("b:1", bad))).hasMessageContaining(bad);
         }
+        assertThatThrownBy(
+                        () -> Jangada.builder(new Witness<>()).members(list(1)).start())
+                .hasMessageContaining("witness");
         assertThatThrownBy(() -> list(2).removing(addresses)).hasMessageContaining("Omit them");
     }
 }

@@ -1,0 +1,147 @@
+package io.jangada;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.StateSnapshot;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
+import io.jangada.core.model.NodeId;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.storage.PortableSnapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Schedules that the simulated operator does not draw. Each pause checks the history. */
+class OperatorMistakesTest {
+    private final OperatedWorld world = new OperatedWorld(1);
+
+    private OperatedMachine machine(int number) {
+        return world.machines.get(number - 1);
+    }
+
+    private MemberList list(int... numbers) {
+        return MemberList.of(Arrays.stream(numbers).mapToObj(world::address).toList());
+    }
+
+    private void start(MemberList list, int... numbers) {
+        start((builder, number) -> builder.members(list.self(world.address(number))), numbers);
+    }
+
+    private void start(BiConsumer<Jangada<?>, Integer> settings, int... numbers) {
+        for (int number : numbers) {
+            machine(number).settings = builder -> settings.accept(builder, number);
+            machine(number).restart();
+        }
+        pass();
+    }
+
+    private BiConsumer<Jangada<?>, Integer> ids(int... all) {
+        return (builder, self) -> {
+            builder.self(self, world.address(self));
+            Arrays.stream(all).filter(id -> id != self).forEach(id -> builder.peer(id, world.address(id)));
+        };
+    }
+
+    private void pass() {
+        world.await(8_000, () -> false);
+    }
+
+    private void assertReady(int... numbers) {
+        assertThat(world.await(60_000, () -> Arrays.stream(numbers)
+                        .allMatch(number -> machine(number).status().ready())))
+                .as(world::describe)
+                .isTrue();
+    }
+
+    private String codeOf(int number) {
+        return String.valueOf(machine(number).status().waitingFor()).replaceAll(".*recovery code (\\S+).*", "$1");
+    }
+
+    @Test
+    void anUnusedRecoveryCodeHasNoEffectInALaterPartition() {
+        start(list(1, 2, 3), 1, 2, 3);
+        machine(3).isolated = true;
+        pass();
+        machine(3).isolated = false;
+        start(list(1, 2, 3).recovering(codeOf(3)), 3);
+        assertReady(3);
+        machine(3).isolated = true;
+        pass();
+        machine(3).restart();
+        pass();
+        assertThat(machine(3).members().voters()).hasSize(3);
+    }
+
+    @Test
+    void aListThatRemovesAllMembersTakesOverTheirData() {
+        start(list(1, 2, 3), 1, 2, 3);
+        start(list(4, 5).removing(list(1, 2, 3).addresses()), 4, 5);
+        assertReady(4, 5);
+        assertThat(machine(4).members().voters()).hasSize(2);
+    }
+
+    @Test
+    void aGroupThatReusesTwoAddressesStopsNoMember() {
+        world.mayFork = true;
+        start(list(1, 2, 3, 4, 5), 1, 2, 3, 4, 5);
+        machine(4).erase();
+        machine(5).erase();
+        start(ids(4, 5), 4, 5);
+        assertReady(1, 2, 3, 4, 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberIgnoresASecondStartFromItsBackup(boolean withLaterMembership, @TempDir Path folder) throws IOException {
+        world.mayFork = true;
+        PortableSnapshot.write(StateSnapshot.of(OperatedHistory.bytesOf(-1)), folder.resolve("backup"));
+        var seeded = ids(1, 2, 3).andThen((builder, self) -> builder.initialState(folder.resolve("backup")));
+        start(seeded, 1, 2, 3);
+        change(3, new MembershipStep.Remove(NodeId.of(1)), new MembershipStep.Remove(NodeId.of(2)));
+        machine(1).erase();
+        machine(2).erase();
+        machine(3).isolated = true;
+        for (int elections = 0; elections < 5; elections++) {
+            start(seeded, 1, 2);
+        }
+        if (withLaterMembership) {
+            change(1, new MembershipStep.Describe(NodeId.of(1), new MemberInfo(world.address(1), 1, 0)));
+        }
+        machine(3).isolated = false;
+        pass();
+        assertReady(3);
+        assertThat(machine(3).members().voters()).hasSize(1);
+    }
+
+    private void change(int number, MembershipStep... steps) {
+        var done = requireNonNull(machine(number).node)
+                .changeMembership(MembershipChange.of(steps), Duration.ofSeconds(8));
+        pass();
+        assertThat(done).isCompleted();
+    }
+
+    @Test
+    void newMembersReplayALongLogWithARecovery() {
+        world.mayFork = true;
+        world.snapshots = SnapshotPolicy.DEFAULT;
+        world.limits = OperatedWorld.SMALL_APPENDS;
+        start(list(1, 2, 3), 1, 2, 3);
+        world.await(150_000, () -> false);
+        machine(2).erase();
+        machine(3).erase();
+        pass();
+        start(list(1, 2, 3).recovering(codeOf(1)), 1);
+        world.await(150_000, () -> false);
+        start(list(1, 2, 3), 2, 3);
+        assertReady(1, 2, 3);
+    }
+}
