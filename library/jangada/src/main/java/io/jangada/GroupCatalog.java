@@ -114,7 +114,31 @@ final class GroupCatalog implements Closeable {
     }
 
     synchronized boolean isRemoved(GroupId group) {
-        return groups.containsKey(group) && !contains(group);
+        return removals(group) > 0 && !contains(group);
+    }
+
+    /** Records that the data of a group must be deleted, unless {@link #admit} follows. Its id stays usable. */
+    synchronized void markUnused(GroupId group) throws IOException {
+        update(group, UNKNOWN, NO_MEMBERS);
+    }
+
+    synchronized boolean isUnused(GroupId group) {
+        return UNKNOWN.equals(groups.get(group));
+    }
+
+    synchronized List<GroupId> unused() {
+        return groups.keySet().stream().filter(this::isUnused).toList();
+    }
+
+    /** Ends {@link #markUnused} after the deletion, so that files which an operator adds later stay. */
+    synchronized void dropUnused(GroupId group) throws IOException {
+        groups.remove(group);
+        compact();
+    }
+
+    /** Returns the incarnation of the log of a listed group. */
+    synchronized long logIncarnation(GroupId group) {
+        return listingOf(group).logIncarnation();
     }
 
     private Listing listingOf(GroupId group) {

@@ -1,10 +1,18 @@
 package io.jangada;
 
 import io.jangada.api.GroupId;
+import io.jangada.api.internal.FirstIdentity;
+import io.jangada.core.model.LogState;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.SnapshotMeta;
 import io.jangada.storage.SharedLog;
+import io.jangada.storage.SharedLogView;
+import io.jangada.storage.SnapshotFiles;
+import io.jangada.storage.SnapshotOptions;
 import io.jangada.storage.disk.Disk;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The data of the groups of a host: their shared log, and a folder for the snapshots and members of each. */
@@ -35,6 +43,33 @@ record HostStores(SharedLog log, HostEnvironment environment) {
             }
         }
         return !unfinished.isEmpty();
+    }
+
+    /**
+     * Returns whether the data of a closed replica proves that it is a first member without a vote or an entry. No peer
+     * relies on such a replica.
+     */
+    boolean isUnused(GroupId group, long logIncarnation) {
+        try {
+            Disk folder = environment.open(group);
+            try (SharedLogView view = log.open(group, folder);
+                    SnapshotFiles snapshots = SnapshotFiles.open(view, SnapshotOptions.DEFAULT, Long.MAX_VALUE)) {
+                Membership first = new MembersFile(folder).readOrNone();
+                Optional<SnapshotMeta> backup = snapshots
+                        .newest()
+                        .filter(newest -> FirstIdentity.of(newest, group, first.members()) == first.identity());
+                LogState state = view.recovered();
+                return view.incarnation() == logIncarnation
+                        && !first.isNone()
+                        && state.promised().isNothing()
+                        && state.hardState().votedFor().isNone()
+                        && state.hardState().term()
+                                <= backup.map(SnapshotMeta::term).orElse(0L)
+                        && state.lastIndex() <= backup.map(SnapshotMeta::index).orElse(0L);
+            }
+        } catch (IOException e) {
+            return false; // Unreadable data proves nothing, and must not prevent its removal.
+        }
     }
 
     /** Prepares the folder of a removed group for a new replica, or refuses if it has data. */

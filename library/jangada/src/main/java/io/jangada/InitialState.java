@@ -3,6 +3,7 @@ package io.jangada;
 import io.jangada.api.StateMachine;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.FirstIdentity;
+import io.jangada.api.spi.SnapshotStore;
 import io.jangada.core.model.LogState;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Starts a new group from a backup. The identity of the group is derived from the backup, so members that have started
@@ -41,51 +43,105 @@ final class InitialState {
             throw new IllegalStateException("Cannot use initialState() with join(), inMemory() or custom"
                     + " stores. Name the first members, and use a folder");
         }
-        Membership members = new Membership(
-                first.voters(),
-                first.learners(),
-                first.outgoing(),
-                first.promotions(),
-                first.info(),
-                identity(backup, first, owner));
-        StoreSettings.Stores result = stores.open(owner, machine::lastApplied, opened);
-        if (isEmpty(result)) {
-            if (machine.lastApplied() != 0) {
-                throw new IOException(
-                        "Cannot start from " + backup + ": the state machine has data. Start it with empty storage");
+        Membership members = identified(backup, first, owner);
+        Resources files = new Resources();
+        opened.add(files);
+        StoreSettings.Stores result = stores.open(owner, machine::lastApplied, files);
+        boolean unused = isUnused(result, folder);
+        if (unused && machine.lastApplied() == 0) {
+            stores.beforeInitialState.run();
+            if (deleteSnapshots(folder)) {
+                files.close();
+                result = stores.open(owner, machine::lastApplied, files);
             }
-            try (InputStream in = Files.newInputStream(backup)) {
-                PortableSnapshot source = PortableSnapshot.open(in);
-                SnapshotMeta at = source.meta();
-                source.storeIn(result.snapshots(), at.index(), at.term(), new MembershipAt(0, members));
-            }
-        }
-        long stored = result.snapshots()
-                .newest()
-                .or(result.snapshots()::damaged)
-                .map(snapshot -> snapshot.membership().membership().identity())
-                .orElse(0L);
-        if (stored != members.identity()) {
-            throw new IOException("Cannot start from " + backup + ": " + folder.location()
-                    + " has a group that has started from another state or with other"
-                    + " members. Use an unused group id or an empty folder");
+            fill(backup, members, result.snapshots(), folder, machine);
+        } else if (identityIn(result.snapshots()) != members.identity()) {
+            throw new IOException("Cannot start from " + backup + ": "
+                    + (unused
+                            ? "the state machine has data. Start it with empty storage"
+                            : folder.location() + " has a group that has started from another state or with other"
+                                    + " members. Use an unused group id or an empty folder"));
         }
         settings.membership = members;
         return result;
     }
 
-    private static boolean isEmpty(StoreSettings.Stores stores) {
-        LogState log = stores.log().recovered();
-        return log.hardState().term() == 0
-                && log.lastIndex() == 0
-                && stores.snapshots().newest().isEmpty();
+    private static long identityIn(SnapshotStore snapshots) {
+        return snapshots
+                .newest()
+                .or(snapshots::damaged)
+                .map(snapshot -> snapshot.membership().membership().identity())
+                .orElse(0L);
     }
 
-    private static long identity(Path backup, Membership members, StoreOwner owner) throws IOException {
-        try (InputStream in = Files.newInputStream(backup)) {
-            return FirstIdentity.of(PortableSnapshot.open(in).meta(), owner.group(), members.members());
-        } catch (IOException e) {
-            throw new IOException(FileErrors.explained("Cannot start from " + backup + ": " + e.getMessage(), e), e);
+    /** Returns whether the stores have at most the backup of a start that has ended before it stored the members. */
+    private static boolean isUnused(StoreSettings.Stores stores, Disk folder) throws IOException {
+        if (!stores.log().recovered().equals(LogState.EMPTY)
+                || stores.snapshots().newestDamagedIndex() > 0) {
+            return false;
         }
+        MembershipAt stored =
+                stores.snapshots().newest().map(SnapshotMeta::membership).orElse(null);
+        return stored == null
+                || (stored.index() == 0 && !stored.membership().equals(new MembersFile(folder).readOrNone()));
+    }
+
+    /** Stores the backup before the state machine gets it, so that a durable state is never ahead of the folder. */
+    private static void fill(Path backup, Membership members, SnapshotStore store, Disk folder, StateMachine<?> machine)
+            throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            PortableSnapshot source = PortableSnapshot.open(in);
+            SnapshotMeta at = source.meta();
+            restore(machine, store, source.storeIn(store, at.index(), at.term(), new MembershipAt(0, members)));
+        } catch (IOException e) {
+            Resources undo = new Resources();
+            undo.add(() -> deleteSnapshots(folder));
+            undo.closeAfter(e);
+            throw failure(backup, e);
+        }
+    }
+
+    private static void restore(StateMachine<?> machine, SnapshotStore store, SnapshotMeta at) throws IOException {
+        try {
+            if (at.inFiles()) {
+                try (SnapshotStore.HeldFiles state = store.openFiles(at)) {
+                    machine.restoreFiles(at.index(), at.term(), state.files());
+                }
+            } else {
+                try (InputStream state = store.open(at)) {
+                    machine.restore(at.index(), at.term(), state);
+                }
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            throw new IOException(
+                    "the state machine cannot restore the backup: " + e + ". Use a backup of this application", e);
+        }
+    }
+
+    /** Deletes the snapshots before their parts, so that a crash leaves no damaged one. Returns whether any existed. */
+    private static boolean deleteSnapshots(Disk folder) throws IOException {
+        List<String> before = folder.list();
+        boolean found = false;
+        for (String kind : List.of("[0-9a-f-]{50}[.]snapshot|incoming(-part)?[.]tmp", "[0-9a-f]{64}[.]part")) {
+            for (String name :
+                    before.stream().filter(each -> each.matches(kind)).toList()) {
+                folder.delete(name);
+                found = true;
+            }
+            folder.sync();
+        }
+        return found;
+    }
+
+    private static Membership identified(Path backup, Membership first, StoreOwner owner) throws IOException {
+        try (InputStream in = Files.newInputStream(backup)) {
+            return FirstIdentity.given(first, PortableSnapshot.open(in).meta(), owner.group());
+        } catch (IOException e) {
+            throw failure(backup, e);
+        }
+    }
+
+    private static IOException failure(Path backup, IOException e) {
+        return new IOException(FileErrors.explained("Cannot start from " + backup + ": " + e.getMessage(), e), e);
     }
 }

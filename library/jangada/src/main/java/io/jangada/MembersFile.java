@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ record MembersFile(Disk folder) {
         } catch (IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /** Returns {@link Membership#NONE} if the file is missing or damaged. */
+    Membership readOrNone() throws IOException {
+        return Objects.requireNonNullElse(exists() ? read() : null, Membership.NONE);
     }
 
     /** Replaces the file atomically and durably. */

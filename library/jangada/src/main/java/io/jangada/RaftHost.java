@@ -136,6 +136,10 @@ public final class RaftHost implements AutoCloseable {
                 prepareReturn(group, settings);
             }
             requireRoom(group);
+            deleteUnused(group);
+            // After a crash, a later replica must not find the backup in the folder or in the state machine.
+            boolean isNew = machines.equals(factory) && !parts.catalog().contains(group);
+            stores.beforeInitialState = isNew ? () -> parts.catalog().markUnused(group) : () -> {};
             StateMachine<R> stateMachine = requireNonNull(machines.open(group), "The factory returned null");
             RunningNode<R> node = NodeStart.run(stateMachine, settings, stores, new HostSite(parts, group));
             synchronized (this) {
@@ -149,13 +153,38 @@ public final class RaftHost implements AutoCloseable {
                 throw e;
             }
             return node;
+        } catch (IOException | RuntimeException e) {
+            tryDeleteUnused(group);
+            throw e;
         } finally {
             endChange(group);
         }
     }
 
+    /** Deletes the data of a group if the catalog marks it as unused, and returns whether it does. */
+    private boolean deleteUnused(GroupId group) throws IOException {
+        if (!parts.catalog().isUnused(group)) {
+            return false;
+        }
+        if (factory != null) {
+            factory.delete(group);
+        }
+        parts.stores().finishRemovals(List.of(group));
+        parts.catalog().dropUnused(group);
+        return true;
+    }
+
+    private void tryDeleteUnused(GroupId group) {
+        try {
+            deleteUnused(group);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("group {}: cannot delete the data of an unfinished creation. The next start repeats it", group, e);
+        }
+    }
+
     /** Starts the stored groups with the factory. One damaged group must not keep the others down. */
     void startStoredGroups() {
+        parts.catalog().unused().forEach(this::tryDeleteUnused);
         for (GroupId group : factory == null ? List.<GroupId>of() : groups()) {
             try {
                 RaftNode<?> unused = group(group).start();
@@ -305,7 +334,8 @@ public final class RaftHost implements AutoCloseable {
      * first remove this member with {@link RaftNode#changeMembership}.
      *
      * <p>The group can return to this host with {@link Jangada#join}. The new replica has its own incarnation, so it
-     * votes only after the group has added it as a new member.
+     * votes only after the group has added it as a new member. If a first member has neither voted nor stored an entry,
+     * its removal leaves no record, and the id can name a new group.
      *
      * @return false if this host does not have the group
      * @throws IOException if the disk fails, or if the node still writes after ten seconds. Repeat the call to finish
@@ -314,7 +344,9 @@ public final class RaftHost implements AutoCloseable {
         RunningNode<?> node = beginChange(requireNonNull(group, "group"));
         try {
             if (!parts.catalog().contains(group)) {
-                return parts.catalog().isRemoved(group) && parts.stores().finishRemovals(List.of(group));
+                return parts.catalog().isRemoved(group)
+                        ? parts.stores().finishRemovals(List.of(group))
+                        : deleteUnused(group);
             }
             if (node != null) {
                 node.close();
@@ -322,6 +354,13 @@ public final class RaftHost implements AutoCloseable {
                     throw new IOException("Cannot remove group " + group + " yet: its node is closed, but still waits"
                             + " for the disk or for a snapshot. Nothing was deleted; repeat this call later");
                 }
+            }
+            if (parts.catalog().removals(group) == 0
+                    && (node == null || node.status().raft().membership().index() == 0)
+                    && parts.stores().isUnused(group, parts.catalog().logIncarnation(group))) {
+                takeLastMembers(group);
+                parts.catalog().markUnused(group);
+                return deleteUnused(group);
             }
             if (factory != null) {
                 // If a crash follows, the group is still listed, and its node rebuilds the state.

@@ -37,8 +37,15 @@ final class StoreSettings {
     @Nullable
     Path initialState;
 
+    /** Runs before empty stores and an empty state machine get the initial state. */
+    Step beforeInitialState = () -> {};
+
     private @Nullable StoreFactory<Disk> disk;
     private @Nullable HostStores host;
+
+    interface Step {
+        void run() throws IOException;
+    }
 
     /** The open stores of a node. The folder is null if both stores are custom and no directory is set. */
     record Stores(

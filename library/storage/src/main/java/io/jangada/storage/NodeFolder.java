@@ -2,7 +2,9 @@ package io.jangada.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.GroupId;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.internal.FirstIdentity;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.Membership;
@@ -10,18 +12,17 @@ import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.SnapshotMeta;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.RealDisk;
 import io.jangada.storage.file.FileNames;
+import io.jangada.storage.log.LogFolder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The data folder of a node that does not run: inspects it, creates it from a snapshot, and recovers its group from the
@@ -88,46 +89,55 @@ public final class NodeFolder {
      * Creates the folder of a member of a new group that starts with the state of an exported snapshot. Create the
      * folders of all members from the same snapshot and with the same members, and then start the nodes.
      *
-     * <p>If this fails, the folder does not exist or is empty, as before.
+     * <p>The folder can be a mount point. After a failure or a crash, it has the whole snapshot or accepts another
+     * call.
      *
      * @param owner the cluster and the node that will use the folder
-     * @param members the members of the new group
+     * @param members the members of the new group. If they have no identity, it is derived from them and the snapshot
      * @param snapshot the output of {@link PortableSnapshot#export}. The caller closes the stream
      * @throws IOException if the folder is not empty, if the snapshot is damaged, or if the disk fails
      */
     public void create(LogIdentity owner, Membership members, InputStream snapshot) throws IOException {
         PortableSnapshot source = PortableSnapshot.open(snapshot);
         SnapshotMeta at = source.meta();
-        requireEmpty();
-        Path whole = path.toAbsolutePath();
-        Path parent = whole.getParent();
-        if (parent == null) {
-            throw new IOException("Cannot create a node in " + whole + ": it is the root of a file system");
+        Membership first = members.identity() != 0 ? members : FirstIdentity.given(members, at, GroupId.FIRST);
+        boolean existed = Files.exists(path);
+        Disk folder = RealDisk.open(path);
+        List<String> before = folder.list();
+        // A crash in an earlier call can have left an empty log.
+        if (!FileNames.foreignIn(before).isEmpty()
+                || before.contains(FileNames.MEMBERS)
+                || !FileNames.snapshotsIn(before).isEmpty()
+                || (before.contains(FileNames.IDENTITY) && hasState())) {
+            throw new IOException(
+                    "Cannot create a node in " + path + ": the folder is not empty. Move it away, or use another one");
         }
-        Path staging = parent.resolve(whole.getFileName() + ".tmp");
-        remove(staging);
+        AtomicBoolean owned = new AtomicBoolean();
         try {
-            create(staging, owner, files -> source.storeIn(files, at.index(), at.term(), new MembershipAt(0, members)));
-            sync(staging);
-            Files.deleteIfExists(whole);
-            Files.move(staging, whole, StandardCopyOption.ATOMIC_MOVE);
-            sync(parent);
+            create(path, owner, files -> {
+                if (files.newest().isPresent()) {
+                    throw new IOException("Cannot create a node in " + path + ": another call has just done so");
+                }
+                owned.set(true);
+                return source.storeIn(files, at.index(), at.term(), new MembershipAt(0, first));
+            });
         } catch (IOException | RuntimeException | Error e) {
-            remove(staging);
+            if (owned.get()) {
+                empty(folder);
+                if (!existed) {
+                    Files.delete(path);
+                }
+            }
             throw e;
         }
     }
 
-    private void requireEmpty() throws IOException {
-        if (!Files.exists(path)) {
-            return;
-        }
-        try (Stream<Path> files = Files.list(path)) {
-            if (files.findAny().isPresent()) {
-                throw new IOException("Cannot create a node in " + path
-                        + ": the folder is not empty. Move it away, or use another one");
-            }
-        }
+    private static void empty(Disk folder) throws IOException {
+        List<String> names = folder.list();
+        LogFolder.deleteIfPresent(folder, names, FileNames.snapshotsIn(names));
+        LogFolder.deleteIfPresent(folder, names, FileNames.partsIn(names));
+        LogFolder.deleteIfPresent(folder, names, List.of(FileNames.SNAPSHOT_INCOMING, FileNames.PART_INCOMING));
+        LogFolder.deleteLog(folder);
     }
 
     /** Stores a snapshot. */
@@ -158,21 +168,5 @@ public final class NodeFolder {
                     List.of()));
             log.sync();
         }
-    }
-
-    private static void remove(Path folder) throws IOException {
-        List<Path> files;
-        try (Stream<Path> found = Files.walk(folder)) {
-            files = found.sorted(Comparator.reverseOrder()).toList();
-        } catch (NoSuchFileException e) {
-            return;
-        }
-        for (Path file : files) {
-            Files.delete(file);
-        }
-    }
-
-    private static void sync(Path folder) throws IOException {
-        RealDisk.open(folder).sync();
     }
 }

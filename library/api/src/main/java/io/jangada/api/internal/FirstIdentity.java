@@ -14,6 +14,17 @@ import java.util.UUID;
 public final class FirstIdentity {
     private FirstIdentity() {}
 
+    /** Returns these members with the identity of a group that they start from this backup. */
+    public static Membership given(Membership first, SnapshotMeta backup, GroupId group) {
+        return new Membership(
+                first.voters(),
+                first.learners(),
+                first.outgoing(),
+                first.promotions(),
+                first.info(),
+                of(backup, group, first.members()));
+    }
+
     /** Returns a number other than 0. It must stay the same in all releases, because each member computes it. */
     public static long of(SnapshotMeta backup, GroupId group, Collection<NodeId> members) {
         String facts = backup.fingerprint() + " " + backup.index() + " " + backup.term() + " " + group + " "

@@ -24,7 +24,7 @@ public final class FileNames {
     /** A state file from another node until it has arrived completely. */
     public static final String PART_INCOMING = "incoming-part.tmp";
     /** Contains the initial membership. The builder of a node writes it. */
-    private static final String MEMBERS = "MEMBERS";
+    public static final String MEMBERS = "MEMBERS";
     /** The file with the initial membership until it is complete. */
     private static final String MEMBERS_STAGED = "MEMBERS.tmp";
     /** Exists in the root of each new ext file system, so also in a freshly mounted volume. */

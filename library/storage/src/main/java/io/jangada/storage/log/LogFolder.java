@@ -177,7 +177,8 @@ public final class LogFolder {
         disk.sync();
     }
 
-    private static void deleteIfPresent(Disk disk, List<String> present, List<String> names) throws IOException {
+    /** Deletes those of the named files that are in the listing {@code present}. */
+    public static void deleteIfPresent(Disk disk, List<String> present, List<String> names) throws IOException {
         for (String name : names) {
             if (present.contains(name)) {
                 disk.delete(name);
