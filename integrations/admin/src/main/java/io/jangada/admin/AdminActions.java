@@ -41,7 +41,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the calls at one host or one single node. Each can be repeated. */
-record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
+record AdminActions(
+        AdminEnvironment environment,
+        @Nullable RaftHost host,
+        @Nullable RaftNode<?> single) {
     /** The longest time of a call that writes a whole state. */
     static final Duration LONG_CALL = Duration.ofHours(1);
 
@@ -64,7 +67,7 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
                 LOG.info("administration by {}: {}", SafeText.escape(caller), SafeText.escape(request));
             }
             connection.allow(LONG_CALL);
-            value = execute(request, connection);
+            value = host == null ? execute(request, connection) : executeGuarded(request, connection);
         } catch (IOException | RuntimeException e) {
             AdminWire.write(
                     connection.out(),
@@ -105,22 +108,30 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
                 null);
     }
 
+    private Object executeGuarded(Request request, AdminConnection connection) throws IOException {
+        Reservations reservations = Reservations.of(ownHost());
+        reservations.begin(request);
+        try {
+            return execute(request, connection);
+        } finally {
+            reservations.end(request);
+        }
+    }
+
     private Object execute(Request request, AdminConnection connection) throws IOException {
         GroupId group = request.group();
         return switch (request.action()) {
             case STATUS -> report(group);
             case MEMBERS -> members(node(group));
             case CHANGE ->
-                node(group)
+                environment.await(node(group)
                         .changeMembership(
                                 new MembershipChange(
                                         request.steps().stream().map(Step::step).toList(),
                                         request.number(),
                                         request.force()),
-                                STEP)
-                        .join();
-            case TRANSFER ->
-                node(group).transferLeadership(request.node(), STEP).join();
+                                STEP));
+            case TRANSFER -> environment.await(node(group).transferLeadership(request.node(), STEP));
             case DRAIN -> drain();
             case RESUME -> resume();
             case SNAPSHOT -> snapshot(node(group));
@@ -128,7 +139,7 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
             case CHECK_CREATE -> checkCreate(group, request.number());
             case CREATE -> create(request, connection);
             case JOIN -> join(group);
-            case DELETE -> delete(group, request.number());
+            case DELETE -> delete(group, request.number(), request.guardOrNone().ifIdentity());
         };
     }
 
@@ -206,8 +217,8 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
     }
 
     /** Returns a committed membership that includes each change that had finished before this call. */
-    private static MembershipAt members(RaftNode<?> node) {
-        node.readBarrier().join();
+    private MembershipAt members(RaftNode<?> node) {
+        environment.await(node.readBarrier());
         RaftStatus raft = node.status().raft();
         if (raft.membership().index() > raft.commitIndex()
                 || raft.currentMembership().isJoint()) {
@@ -219,12 +230,10 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
     /** Returns the groups that this side still leads. */
     private List<GroupId> drain() {
         if (host != null) {
-            return host.drain().join();
+            return environment.await(host.drain());
         }
         RaftNode<?> node = node(GroupId.FIRST);
-        node.transferLeadership(NodeId.NONE, STEP)
-                .handle((leader, failure) -> DONE)
-                .join();
+        environment.await(node.transferLeadership(NodeId.NONE, STEP).handle((leader, failure) -> DONE));
         return node.status().raft().leads() ? List.of(GroupId.FIRST) : List.of();
     }
 
@@ -235,9 +244,9 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
         return DONE;
     }
 
-    private static SnapshotMeta snapshot(RaftNode<?> node) {
-        node.readBarrier().join();
-        return node.takeSnapshot().join();
+    private SnapshotMeta snapshot(RaftNode<?> node) {
+        environment.await(node.readBarrier());
+        return environment.await(node.takeSnapshot());
     }
 
     private String checkCreate(GroupId group, long backupBytes) throws IOException {
@@ -270,28 +279,10 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
                 long unused = connection.copy(connection.in(), out, request.number());
             }
             connection.allow(LONG_CALL);
-            return awaitState(builder.initialState(file).start());
+            return start(builder.initialState(file));
         } finally {
             Files.delete(file);
         }
-    }
-
-    /** Returns when the state machine has accepted the backup. */
-    private static String awaitState(RaftNode<?> node) {
-        NodeStatus status = Repetitions.within(LONG_CALL, () -> {
-            NodeStatus now = node.status();
-            if (now.health() == NodeStatus.Health.RUNNING && now.appliedIndex() == 0) {
-                throw new AdminException("The state machine has not restored the backup yet", true);
-            }
-            return now;
-        });
-        if (status.health() != NodeStatus.Health.RUNNING) {
-            throw new AdminException(
-                    "The state machine cannot restore the backup: " + status.failure()
-                            + ". Correct the program and restart the host. Or remove the group, and use another id",
-                    false);
-        }
-        return DONE;
     }
 
     private String join(GroupId group) throws IOException {
@@ -306,12 +297,17 @@ record AdminActions(@Nullable RaftHost host, @Nullable RaftNode<?> single) {
     }
 
     /** @param index that of a committed membership without this host; −1 if the whole group is deleted */
-    private String delete(GroupId group, long index) throws IOException {
+    private String delete(GroupId group, long index, long identity) throws IOException {
         RaftHost own = ownHost();
         MembershipAt known =
                 own.node(group).map(node -> node.status().raft().membership()).orElse(NO_MEMBERS);
         if (index >= 0 && known.index() > index && known.membership().isMember(own.id())) {
             throw new AdminException("Group " + group + " has added this host meanwhile, so its replica stays", true);
+        }
+        long stored = known.membership().identity();
+        if (identity != 0 && stored != 0 && stored != identity) {
+            throw new AdminException(
+                    "Another group has got the id " + group + ", so its replica stays. List the groups", false);
         }
         own.remove(group);
         return DONE;

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** Sends single calls to servers. Each failure is an {@link AdminException} that names the endpoint. */
-record AdminCalls(@Nullable TlsCredentials credentials) {
+record AdminCalls(AdminEnvironment environment, @Nullable TlsCredentials credentials) {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int MAX_GREETING_BYTES = 100;
     private static final int MAX_REPLY_BYTES = 64 << 20;
@@ -37,7 +37,7 @@ record AdminCalls(@Nullable TlsCredentials credentials) {
         String step = "Cannot reach " + endpoint + ": ";
         String remedy = ". Check that the program runs, and that its AdminServer listens there";
         boolean passes = true;
-        try (Socket plain = new Socket()) {
+        try (Socket plain = environment.newSocket()) {
             InetSocketAddress address = AdminWire.address(endpoint);
             plain.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
             plain.setTcpNoDelay(true);

@@ -61,12 +61,12 @@ public final class AdminServer implements AutoCloseable {
 
     /** Returns a builder for the server of a host. To create or move groups, the host needs a factory. */
     public static Builder forHost(RaftHost host) {
-        return new Builder(new AdminActions(requireNonNull(host, "host"), null));
+        return new Builder(new AdminActions(AdminEnvironment.SYSTEM, requireNonNull(host, "host"), null));
     }
 
     /** Returns a builder for the server of a single node. Callers see it as {@link GroupId#FIRST}. */
     public static Builder forNode(RaftNode<?> node) {
-        return new Builder(new AdminActions(null, requireNonNull(node, "node")));
+        return new Builder(new AdminActions(AdminEnvironment.SYSTEM, null, requireNonNull(node, "node")));
     }
 
     private void accept() {

@@ -66,22 +66,49 @@ final class AdminWire {
      * @param group 0 for all groups, or if the action has none
      * @param steps the steps of a change, or the voters of a new group
      * @param number the index of the membership that a change or deletion relies on, or the size of a backup; else −1
+     * @param guard release 0.4.0 neither sends nor checks it
      */
-    record Request(Action action, GroupId group, NodeId node, List<Step> steps, long number, boolean force) {
+    record Request(
+            Action action,
+            GroupId group,
+            NodeId node,
+            List<Step> steps,
+            long number,
+            boolean force,
+            @Nullable Guard guard) {
         static final GroupId NO_GROUP = new GroupId(0);
+
+        Request with(Guard value) {
+            return new Request(action, group, node, steps, number, force, value);
+        }
+
+        Guard guardOrNone() {
+            return guard == null ? Guard.NONE : guard;
+        }
 
         static Request of(Action action, GroupId group) {
             return of(action, group, List.of(), -1);
         }
 
         static Request of(Action action, GroupId group, List<Step> steps, long number) {
-            return new Request(action, requireNonNull(group, "group"), NodeId.NONE, steps, number, false);
+            return new Request(action, requireNonNull(group, "group"), NodeId.NONE, steps, number, false, null);
         }
 
         static Request change(GroupId group, MembershipChange change) {
             List<Step> steps = change.steps().stream().map(Step::of).toList();
-            return new Request(Action.CHANGE, group, NodeId.NONE, steps, change.expectedIndex(), change.force());
+            return new Request(Action.CHANGE, group, NodeId.NONE, steps, change.expectedIndex(), change.force(), null);
         }
+    }
+
+    /**
+     * Protects a call against concurrent commands; see {@link Reservations}. A field with 0 has no effect.
+     *
+     * @param reserve the ticket for which the host reserves the group id
+     * @param ifReserved the ticket for which it must still be reserved
+     * @param ifIdentity the identity of the group whose replica is deleted
+     */
+    record Guard(long reserve, long ifReserved, long ifIdentity) {
+        static final Guard NONE = new Guard(0, 0, 0);
     }
 
     /** A {@link MembershipStep}, with the name of its class. */

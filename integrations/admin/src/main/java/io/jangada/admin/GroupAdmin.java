@@ -3,6 +3,7 @@ package io.jangada.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.admin.AdminWire.Action;
+import io.jangada.admin.AdminWire.Guard;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.admin.AdminWire.Step;
 import io.jangada.api.GroupId;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +43,13 @@ public final class GroupAdmin {
     static final Duration BRIEFLY = Duration.ofSeconds(10);
 
     private final List<String> endpoints;
+    private final AdminEnvironment environment;
     private final AdminCalls calls;
     private final Duration timeout;
 
-    private GroupAdmin(List<String> endpoints, AdminCalls calls, Duration timeout) {
+    GroupAdmin(List<String> endpoints, AdminCalls calls, Duration timeout) {
         this.endpoints = endpoints;
+        this.environment = calls.environment();
         this.calls = calls;
         this.timeout = timeout;
     }
@@ -58,7 +60,10 @@ public final class GroupAdmin {
             throw new IllegalArgumentException("endpoints is empty. Name the AdminServer of each host");
         }
         endpoints.forEach(AdminWire::address);
-        return new GroupAdmin(endpoints.stream().distinct().toList(), new AdminCalls(null), Duration.ofMinutes(10));
+        return new GroupAdmin(
+                endpoints.stream().distinct().toList(),
+                new AdminCalls(AdminEnvironment.SYSTEM, null),
+                Duration.ofMinutes(10));
     }
 
     /**
@@ -69,7 +74,7 @@ public final class GroupAdmin {
      */
     public GroupAdmin withTls(Path certificates, Path key, Path authorities) throws IOException {
         TlsFiles files = new TlsFiles(certificates, key, requireNonNull(authorities, "authorities"), null);
-        return new GroupAdmin(endpoints, new AdminCalls(TlsCredentials.read(files)), timeout);
+        return new GroupAdmin(endpoints, new AdminCalls(environment, TlsCredentials.read(files)), timeout);
     }
 
     /** Returns a copy in which a new voter has this time to catch up. The default is ten minutes. */
@@ -84,11 +89,11 @@ public final class GroupAdmin {
         if (group.equals(Request.NO_GROUP)) {
             throw new AdminException("Group 0 is reserved. Use another id", false);
         }
-        return answered(GroupSurvey.take(calls, endpoints, group));
+        return answered(GroupSurvey.take(calls, endpoints, group, Guard.NONE));
     }
 
     private GroupSurvey surveyAll() {
-        return answered(GroupSurvey.take(calls, endpoints, Request.NO_GROUP));
+        return answered(GroupSurvey.take(calls, endpoints, Request.NO_GROUP, Guard.NONE));
     }
 
     private static GroupSurvey answered(GroupSurvey survey) {
@@ -111,7 +116,7 @@ public final class GroupAdmin {
 
     /** Returns the committed members of a group. */
     public MembershipAt members(GroupId group) {
-        return Repetitions.within(BRIEFLY, () -> survey(group).members());
+        return environment.repeat(BRIEFLY, () -> survey(group).members());
     }
 
     /**
@@ -120,13 +125,14 @@ public final class GroupAdmin {
      * gets that of its endpoint.
      */
     public MembershipAt changeMembership(GroupId group, MembershipChange change) {
-        return new MemberChange(() -> survey(group), change).run(timeout);
+        return new MemberChange(environment, () -> survey(group), change).run(timeout);
     }
 
     /** Transfers the leadership to a voter, or to any with {@link NodeId#NONE}. Returns the new leader. */
     public NodeId transferLeadership(GroupId group, NodeId target) {
-        Request request = new Request(Action.TRANSFER, group, requireNonNull(target, "target"), List.of(), -1, false);
-        return Repetitions.within(BRIEFLY, () -> survey(group).askGroup(request).as(NodeId.class));
+        Request request =
+                new Request(Action.TRANSFER, group, requireNonNull(target, "target"), List.of(), -1, false, null);
+        return environment.repeat(BRIEFLY, () -> survey(group).askGroup(request).as(NodeId.class));
     }
 
     /**
@@ -145,7 +151,7 @@ public final class GroupAdmin {
 
     /** Takes a snapshot on the leader, or on another member if the leader is not among the endpoints. */
     public SnapshotMeta takeSnapshot(GroupId group) {
-        return Repetitions.within(
+        return environment.repeat(
                 BRIEFLY,
                 () -> survey(group).askGroup(Request.of(Action.SNAPSHOT, group)).as(SnapshotMeta.class));
     }
@@ -157,7 +163,7 @@ public final class GroupAdmin {
                     "Cannot download the backup to " + file + ": it exists. Choose another name, or delete it", false);
         }
         Request request = Request.of(Action.DOWNLOAD, group);
-        Repetitions.within(
+        environment.repeat(
                 BRIEFLY,
                 () -> calls.call(
                         survey(group).holders().get(0).endpoint(),
@@ -201,27 +207,53 @@ public final class GroupAdmin {
                     "Cannot create group " + group + " on the hosts " + ids + ". Name each once, and at least one",
                     false);
         }
-        GroupSurvey survey = survey(group).requireAll();
-        if (survey.hasOutgrown(Set.copyOf(ids), backup == null ? 0 : BackupFiles.identity(backup, group, ids))) {
+        long identity = backup == null ? 0 : BackupFiles.identity(backup, group, ids);
+        // A wrong or finished creation must not end the reservations of another caller.
+        if (survey(group).requireAll().lacking(ids, identity).isEmpty()) {
             return;
         }
-        List<HostReport> hosts = new TreeSet<>(ids).stream().map(survey::host).toList();
-        List<Step> voters = hosts.stream()
-                .map(host -> Step.of(new MembershipStep.AddVoter(host.id(), MemberInfo.at(host.address()))))
-                .toList();
-        List<HostReport> missing =
-                hosts.stream().filter(host -> host.replica(group).isEmpty()).toList();
-        missing.forEach(host -> calls.call(host.endpoint(), Request.of(Action.CHECK_CREATE, group, voters, bytes)));
-        missing.forEach(host ->
-                calls.call(host.endpoint(), Request.of(Action.CREATE, group, voters, bytes), backup, nothing -> {}));
+        environment.repeat(BRIEFLY, () -> {
+            Guard reserved = reserve(group);
+            GroupSurvey survey = GroupSurvey.take(calls, endpoints, group, reserved);
+            List<HostReport> missing = survey.lacking(ids, identity);
+            missing.forEach(
+                    host -> calls.call(host.endpoint(), Request.of(Action.CHECK_CREATE, group, List.of(), bytes)));
+            for (HostReport host : missing) {
+                List<Step> voters = ids.stream()
+                        .map(id -> Step.of(new MembershipStep.AddVoter(
+                                id, MemberInfo.at(survey.host(id).address()))))
+                        .toList();
+                calls.call(
+                        host.endpoint(),
+                        Request.of(Action.CREATE, group, voters, bytes).with(reserved),
+                        backup,
+                        nothing -> {});
+            }
+            return missing;
+        });
     }
 
-    /** Deletes all replicas of a group with their data. Each endpoint must answer. The id cannot be used again. */
+    /**
+     * Reserves a group id at all hosts, and returns the guard for the next calls. A survey with this guard shows all
+     * replicas of one moment, and no caller with an earlier such survey can create another one.
+     */
+    private Guard reserve(GroupId group) {
+        long ticket = Reservations.newTicket();
+        GroupSurvey.take(calls, endpoints, group, new Guard(ticket, 0, 0));
+        return new Guard(0, ticket, 0);
+    }
+
+    /**
+     * Deletes all replicas of a group with their data. Each endpoint must answer. Their hosts cannot create the id
+     * again, unless the group has never held an election.
+     */
     public void remove(GroupId group) {
-        survey(group)
-                .requireAll()
+        survey(group).requireAll();
+        Guard reserved = reserve(group);
+        GroupSurvey.take(calls, endpoints, group, reserved)
                 .holders()
-                .forEach(host -> calls.call(host.endpoint(), Request.of(Action.DELETE, group)));
+                .forEach(host -> calls.call(
+                        host.endpoint(), Request.of(Action.DELETE, group).with(reserved)));
     }
 
     /**
@@ -230,7 +262,7 @@ public final class GroupAdmin {
      * undoes it.
      */
     public void move(ReplicaMove move) {
-        new ReplicaMover(() -> survey(move.group()), move).run(timeout);
+        new ReplicaMover(environment, () -> survey(move.group()), move).run(timeout);
     }
 
     /** Returns the moves that take all replicas off a host. If it is lost, omit its endpoint. Changes nothing. */

@@ -1,6 +1,7 @@
 package io.jangada.admin;
 
 import io.jangada.admin.AdminWire.Action;
+import io.jangada.admin.AdminWire.Guard;
 import io.jangada.admin.AdminWire.Request;
 import io.jangada.admin.HostReport.Replica;
 import io.jangada.api.GroupId;
@@ -8,6 +9,7 @@ import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -31,14 +34,19 @@ record GroupSurvey(
     /** The snapshot and the state machine each have a copy of a state. */
     static final int COPIES = 2;
 
-    static GroupSurvey take(AdminCalls calls, List<String> endpoints, GroupId group) {
+    /** Asks each endpoint. With a guard, each must answer. */
+    static GroupSurvey take(AdminCalls calls, List<String> endpoints, GroupId group, Guard guard) {
         SortedMap<NodeId, HostReport> hosts = new TreeMap<>();
         List<AdminException> failures = new ArrayList<>();
         for (String endpoint : endpoints) {
             HostReport host;
             try {
-                host = calls.call(endpoint, Request.of(Action.STATUS, group)).as(HostReport.class);
+                host = calls.call(endpoint, Request.of(Action.STATUS, group).with(guard))
+                        .as(HostReport.class);
             } catch (AdminException e) {
+                if (!guard.equals(Guard.NONE)) {
+                    throw e;
+                }
                 failures.add(e);
                 continue;
             }
@@ -157,12 +165,13 @@ record GroupSurvey(
     }
 
     /**
-     * Requires that all replicas are from an earlier attempt to create this group. Returns whether its members have
-     * changed since, so that no first member may be created again.
+     * Requires that all replicas are from an earlier attempt to create this group. Returns the first members that lack
+     * a replica; none if the members have changed since.
      *
      * @param identity that of a group from a backup; 0 for an empty group
      */
-    boolean hasOutgrown(Set<NodeId> first, long identity) {
+    List<HostReport> lacking(Collection<NodeId> ids, long identity) {
+        Set<NodeId> first = new TreeSet<>(ids);
         boolean changed = false;
         String unusable = "";
         for (HostReport host : hosts.values()) {
@@ -170,10 +179,15 @@ record GroupSurvey(
             Membership known =
                     replica == null ? Membership.NONE : replica.members().membership();
             boolean sameMembers = Set.copyOf(known.members()).equals(first);
-            if (!known.isNone() && (identity == 0 ? !sameMembers : known.identity() != identity)) {
+            // An empty group gets its identity with an entry, so only a group from a backup has one before that.
+            boolean firstKnown =
+                    identity != 0 || (replica != null && replica.members().index() == 0);
+            if (!known.isNone() && ((identity == 0 && !sameMembers) || (firstKnown && known.identity() != identity))) {
                 throw new AdminException(
                         "Cannot create group " + group + ": host " + host.id()
-                                + " has a group with this id. Use another id, or hosts that never had it",
+                                + " has a group with this id, on the hosts "
+                                + known.members() + ". Use another id. If the creation of that group is unfinished,"
+                                + " repeat it with the same hosts and backup, or remove the group",
                         false);
             }
             changed |= !known.isNone() && !sameMembers;
@@ -184,23 +198,32 @@ record GroupSurvey(
         }
         if (!changed && !unusable.isEmpty()) {
             throw new AdminException(
-                    "Cannot create group " + group + ": " + unusable + ". See the log of that host, or use another id",
+                    "Cannot create group " + group + ": " + unusable
+                            + ". See the log of that host. Remove the group, or use another id",
                     false);
         }
-        return changed;
+        return changed
+                ? List.of()
+                : first.stream()
+                        .filter(id -> replicaOn(id).isEmpty())
+                        .map(this::host)
+                        .toList();
     }
 
     /** Deletes the replica on a host if these committed members lack it. Also finishes a failed deletion. */
     void deleteUnused(NodeId id, MembershipAt members) {
         if (!members.membership().isMember(id) && hosts.containsKey(id) && !isOfSingleNodes()) {
-            calls.call(host(id).endpoint(), Request.of(Action.DELETE, group, List.of(), members.index()));
+            Request deletion = Request.of(Action.DELETE, group, List.of(), members.index());
+            calls.call(
+                    host(id).endpoint(),
+                    deletion.with(new Guard(0, 0, members.membership().identity())));
         }
     }
 
     /** Deletes the replica of a previous member. If its host does not answer, says that the replica may remain. */
-    static void deleteFormer(Supplier<GroupSurvey> surveys, NodeId id) {
+    static void deleteFormer(AdminEnvironment environment, Supplier<GroupSurvey> surveys, NodeId id) {
         try {
-            Repetitions.within(GroupAdmin.BRIEFLY, () -> {
+            environment.repeat(GroupAdmin.BRIEFLY, () -> {
                 GroupSurvey survey = surveys.get();
                 if (!survey.hosts.containsKey(id) && !survey.isOfSingleNodes()) {
                     survey.requireAll();

@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Carries out one change of the members, with the replicas that it adds and removes. */
-record MemberChange(Supplier<GroupSurvey> surveys, MembershipChange change) {
+record MemberChange(AdminEnvironment environment, Supplier<GroupSurvey> surveys, MembershipChange change) {
     MembershipAt run(Duration timeout) {
         AtomicBoolean sent = new AtomicBoolean();
-        Repetitions.within(GroupAdmin.BRIEFLY, () -> {
+        environment.repeat(GroupAdmin.BRIEFLY, () -> {
             GroupSurvey survey = surveys.get();
             MembershipAt at = survey.members();
             if (!change.steps().stream().allMatch(step -> hasBegun(step, at.membership()))) {
@@ -28,11 +28,11 @@ record MemberChange(Supplier<GroupSurvey> surveys, MembershipChange change) {
             }
             return at;
         });
-        MembershipAt result = Repetitions.within(timeout, this::finish);
+        MembershipAt result = environment.repeat(timeout, this::finish);
         change.steps().stream()
                 .map(step -> step instanceof MembershipStep.Replace replace ? replace.leaving() : step.node())
                 .filter(id -> !result.membership().isMember(id))
-                .forEach(id -> GroupSurvey.deleteFormer(surveys, id));
+                .forEach(id -> GroupSurvey.deleteFormer(environment, surveys, id));
         return result;
     }
 

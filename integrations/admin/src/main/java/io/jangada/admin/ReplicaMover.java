@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * attempt has come. Each change names the index of the members that it relies on, so a late one has no effect.
  */
 final class ReplicaMover {
+    private final AdminEnvironment environment;
     private final Supplier<GroupSurvey> surveys;
     private final ReplicaMove move;
     private final NodeId from;
     private final NodeId to;
 
-    ReplicaMover(Supplier<GroupSurvey> surveys, ReplicaMove move) {
+    ReplicaMover(AdminEnvironment environment, Supplier<GroupSurvey> surveys, ReplicaMove move) {
+        this.environment = environment;
         this.surveys = surveys;
         this.move = move;
         this.from = move.from();
@@ -33,19 +35,19 @@ final class ReplicaMover {
         if (!to.isNone()) {
             changeMembers(timeout);
         }
-        GroupSurvey.deleteFormer(surveys, from);
+        GroupSurvey.deleteFormer(environment, surveys, from);
     }
 
     private void changeMembers(Duration timeout) {
-        if (!Repetitions.within(GroupAdmin.BRIEFLY, this::isNeeded)) {
+        if (!environment.repeat(GroupAdmin.BRIEFLY, this::isNeeded)) {
             return;
         }
         try {
-            Repetitions.within(timeout, this::advance);
+            environment.repeat(timeout, this::advance);
         } catch (AdminException cause) {
             String outcome = "The move is undone";
             try {
-                if (Repetitions.within(GroupAdmin.BRIEFLY, this::undo)) {
+                if (environment.repeat(GroupAdmin.BRIEFLY, this::undo)) {
                     return;
                 }
             } catch (AdminException e) {

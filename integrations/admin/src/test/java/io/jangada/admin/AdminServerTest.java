@@ -86,7 +86,7 @@ final class AdminServerTest {
                         })
                         .start("127.0.0.1:0")) {
             AdminWire.Request members = AdminWire.Request.of(AdminWire.Action.MEMBERS, GroupId.FIRST);
-            assertThatThrownBy(() -> new AdminCalls(null).call(endpoint(server), members))
+            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null).call(endpoint(server), members))
                     .hasMessageContaining("is in progress");
         }
     }

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.RaftHost;
+import io.jangada.admin.AdminWire.Action;
+import io.jangada.admin.AdminWire.Request;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateSnapshot;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
+import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
@@ -163,7 +166,7 @@ final class GroupAdminTest {
             long before = admin.members(GROUP).index();
             admin.move(move(1, 2));
             AdminWire.Request late = AdminWire.Request.of(AdminWire.Action.DELETE, GROUP, List.of(), before);
-            assertThatThrownBy(() -> new AdminCalls(null).call(hosts.endpoints.get(1), late))
+            assertThatThrownBy(() -> new AdminCalls(AdminEnvironment.SYSTEM, null).call(hosts.endpoints.get(1), late))
                     .hasMessageContaining("its replica stays");
             hosts.host(2).node(GROUP).orElseThrow().close();
             assertThatThrownBy(() -> admin.planEvacuation(NodeId.of(2))).hasMessageContaining("no running replica");
@@ -181,8 +184,60 @@ final class GroupAdminTest {
             StateSnapshot foreign = StateSnapshot.of(new byte[3]);
             assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(1), foreign))
                     .hasMessageContaining("cannot restore the backup");
-            assertThatThrownBy(() -> admin.create(GroupId.FIRST, ids(1), foreign))
-                    .hasMessageContaining("is FAILED");
+            admin.create(GroupId.FIRST, ids(1), AdminHosts.stateOf(7));
+            assertThat(hosts.count(GroupId.FIRST)).isEqualTo(8L);
+        }
+    }
+
+    @Test
+    void anAbandonedCreationCanBeFinishedOrRemoved(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+            GroupAdmin admin = hosts.admin();
+            hosts.broken.add(2);
+            for (GroupId group : List.of(GROUP, GroupId.FIRST)) {
+                assertThatThrownBy(() -> admin.create(group, ids(1, 2), AdminHosts.stateOf(40)))
+                        .hasMessageContaining("The disk is full");
+            }
+            hosts.broken.clear();
+            assertThatThrownBy(() -> admin.create(GROUP, ids(1, 2)))
+                    .hasMessageContainingAll("[1, 2]", "repeat it with the same hosts and backup", "remove the group");
+            admin.create(GroupId.FIRST, ids(1, 2), AdminHosts.stateOf(40));
+            admin.remove(GROUP);
+            admin.create(GROUP, ids(1, 2));
+            assertThat(hosts.count(GroupId.FIRST)).isEqualTo(41L);
+            assertThat(hosts.count(GROUP)).isEqualTo(1L);
+        }
+    }
+
+    @Test
+    void aPausedMoveDeletesNoReplicaOfALaterGroupWithTheSameId(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 2)) {
+            GroupAdmin admin = hosts.admin();
+            admin.create(GROUP, ids(1), AdminHosts.stateOf(7));
+            hosts.count(GROUP);
+            MembershipAt members = admin.members(GROUP);
+            GroupSurvey paused = GroupSurvey.take(
+                    new AdminCalls(AdminEnvironment.SYSTEM, null), hosts.endpoints, GROUP, AdminWire.Guard.NONE);
+            admin.remove(GROUP);
+            admin.create(GROUP, ids(2), AdminHosts.stateOf(40));
+            assertThatThrownBy(() -> paused.prepare(NodeId.of(2), members)).hasMessageContaining("its replica stays");
+            assertThat(hosts.count(GROUP)).isEqualTo(41L);
+        }
+    }
+
+    @Test
+    void aCallWithoutAGuardWorksAndEndsTheReservation(@TempDir Path folder) throws IOException {
+        try (AdminHosts hosts = new AdminHosts(folder, 1);
+                AdminServer second = AdminServer.forHost(hosts.host(1)).start("127.0.0.1:0")) {
+            AdminCalls calls = new AdminCalls(AdminEnvironment.SYSTEM, null);
+            String first = hosts.endpoints.get(0);
+            calls.call(first, Request.of(Action.STATUS, GROUP).with(new AdminWire.Guard(5, 0, 0)));
+            // As a client of release 0.4.0 sends it.
+            calls.call("127.0.0.1:" + second.address().getPort(), Request.of(Action.JOIN, GROUP));
+            assertThatThrownBy(() ->
+                            calls.call(first, Request.of(Action.DELETE, GROUP).with(new AdminWire.Guard(0, 5, 0))))
+                    .hasMessageContaining("Another command");
+            assertThat(hosts.replicaCounts()).containsExactly(1);
         }
     }
 

@@ -28,7 +28,8 @@ final class MovePlanTest {
         SortedMap<NodeId, HostReport> hosts = new TreeMap<>();
         Stream.of(host(1, 0, 6), host(2, 0, 0), host(3, 250, 0), host(4, 5_000, 0))
                 .forEach(host -> hosts.put(host.id(), host));
-        return new MovePlan(new GroupSurvey(new AdminCalls(null), new GroupId(0), hosts, List.of()));
+        return new MovePlan(
+                new GroupSurvey(new AdminCalls(AdminEnvironment.SYSTEM, null), new GroupId(0), hosts, List.of()));
     }
 
     @Test

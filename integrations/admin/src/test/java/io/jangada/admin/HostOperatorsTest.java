@@ -1,0 +1,49 @@
+package io.jangada.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.StateSnapshot;
+import io.jangada.storage.PortableSnapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs seeds of the {@link OperatorSimulation}. */
+final class HostOperatorsTest {
+    private final Path backups;
+
+    HostOperatorsTest(@TempDir Path backups) throws IOException {
+        this.backups = backups;
+        for (String state : OperatorSimulation.BACKUPS) {
+            PortableSnapshot.write(StateSnapshot.of(state.getBytes(UTF_8)), backups.resolve(state));
+        }
+    }
+
+    @Test
+    void aSeedAlwaysGivesTheSameRun() {
+        for (long seed = 1; seed <= 5; seed++) {
+            assertThat(OperatorSimulation.run(seed, backups)).isEqualTo(OperatorSimulation.run(seed, backups));
+        }
+    }
+
+    @Test
+    void oneIdHasOneHistory() {
+        run(1, 150);
+    }
+
+    @Test
+    @Tag("long")
+    void oneIdHasOneHistoryWithFreshSeeds() {
+        run(Long.getLong("sim.from", new Random().nextLong(1L << 48)), Integer.getInteger("sim.count", 10_000));
+    }
+
+    private void run(long first, int count) {
+        for (long seed = first; seed < first + count; seed++) {
+            OperatorSimulation.run(seed, backups);
+        }
+    }
+}

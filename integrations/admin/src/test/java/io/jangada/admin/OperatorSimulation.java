@@ -1,0 +1,273 @@
+package io.jangada.admin;
+
+import static io.jangada.admin.SimulatedHost.GROUP;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.RaftHost;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * One seed: operators create, move and remove one group id at the same time, while a client writes to every leader.
+ * Then the faults end, and the commands are repeated.
+ */
+final class OperatorSimulation {
+    /** The names and the contents of the backups. */
+    static final List<String> BACKUPS = List.of("a", "b", HistoryMachine.FOREIGN);
+
+    private final SimulatedTime time;
+    private final Random random;
+    private final Path backups;
+    private final List<SimulatedHost> hosts = new ArrayList<>();
+    private final List<Creation> creations = new ArrayList<>();
+    private final Set<Creation> created = new LinkedHashSet<>();
+    private final List<ReplicaMove> moves = new ArrayList<>();
+    /** The longest acknowledged history. */
+    private String history = "";
+
+    private boolean removes;
+    private int commands;
+    private int operators;
+
+    private record Creation(List<NodeId> hosts, String state) {}
+
+    private OperatorSimulation(SimulatedTime time, Path backups) {
+        this.time = time;
+        this.random = time.random;
+        this.backups = backups;
+    }
+
+    /** Returns the trace of a seed that passes. */
+    static List<String> run(long seed, Path backups) {
+        SimulatedTime time = new SimulatedTime(seed);
+        try (time) {
+            OperatorSimulation simulation = new OperatorSimulation(time, backups);
+            simulation.runWithFaults();
+            simulation.repeatCommands();
+            return time.trace;
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError(
+                    "-Dsim.from=" + seed + " -Dsim.count=1 fails: " + e.getMessage() + "\n"
+                            + String.join("\n", time.trace),
+                    e);
+        }
+    }
+
+    private void runWithFaults() {
+        for (int id = 1, count = random.nextInt(3, 6); id <= count; id++) {
+            hosts.add(new SimulatedHost(NodeId.of(id), time, hosts));
+        }
+        hosts.forEach(SimulatedHost::start);
+        time.faultRate = pick(List.of(0.0, 0.01, 0.03, 0.06));
+        write();
+        for (int left = random.nextInt(2, 5); left > 0; left--) {
+            Creation creation = drawCreation();
+            creations.add(creation);
+            operate(pick(List.of(20, 200, 8_000)), () -> create(creation));
+        }
+        for (int left = random.nextInt(4); left > 0; left--) {
+            operate(8_000, this::drawMove);
+        }
+        if (random.nextInt(3) == 0) {
+            operate(pick(List.of(500, 8_000)), this::remove);
+        }
+        for (int left = random.nextInt(3); left > 0; left--) {
+            operate(pick(List.of(500, 8_000)), () -> time.scheduler.after(0, pick(hosts)::crash));
+        }
+        time.awaitTasks();
+        time.faultRate = 0;
+        hosts.forEach(host -> host.failAfter(Long.MAX_VALUE));
+        time.sleepUpTo(3_000);
+        time.sleepUntil(() -> hosts.stream().allMatch(host -> host.running() != null));
+        time.note("the faults end");
+    }
+
+    private void operate(int withinMillis, Runnable action) {
+        time.spawn(() -> {
+            time.sleepUpTo(withinMillis);
+            action.run();
+        });
+    }
+
+    private Creation drawCreation() {
+        List<NodeId> ids = !creations.isEmpty() && random.nextInt(3) == 0
+                ? pick(creations).hosts()
+                : shuffled().stream().limit(random.nextInt(1, 4)).sorted().toList();
+        return new Creation(ids, random.nextInt(3) == 0 ? "" : pick(BACKUPS));
+    }
+
+    private void drawMove() {
+        List<NodeId> holders = holders();
+        List<NodeId> others =
+                shuffled().stream().filter(id -> !holders.contains(id)).toList();
+        if (!holders.isEmpty() && !others.isEmpty()) {
+            ReplicaMove move = new ReplicaMove(GROUP, pick(holders), others.get(0));
+            moves.add(move);
+            command(move, admin -> admin.move(move));
+        }
+    }
+
+    private boolean create(Creation creation) {
+        boolean done = command(creation, admin -> {
+            if (creation.state().isEmpty()) {
+                admin.create(GROUP, creation.hosts());
+            } else {
+                admin.create(GROUP, creation.hosts(), backups.resolve(creation.state()));
+            }
+        });
+        if (done) {
+            created.add(creation);
+        }
+        return done;
+    }
+
+    private void remove() {
+        removes = true;
+        command("remove", admin -> admin.remove(GROUP));
+    }
+
+    /** Runs a command with the endpoints in a random order, and returns whether it succeeds. */
+    private boolean command(Object name, Consumer<GroupAdmin> call) {
+        String operator = "operator " + ++operators;
+        time.note(operator + " begins: " + name);
+        try {
+            call.accept(admin(operator));
+            time.note(operator + " succeeds: " + name);
+            return true;
+        } catch (AdminException e) {
+            time.note(operator + " fails: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private GroupAdmin admin(String operator) {
+        return new GroupAdmin(
+                shuffled().stream().map(id -> "127.0.0.1:" + id).toList(),
+                new AdminCalls(new SimulatedCalls(operator, time, hosts), null),
+                Duration.ofSeconds(20));
+    }
+
+    private void write() {
+        for (SimulatedHost host : hosts) {
+            host.node().filter(node -> node.status().raft().leads()).ifPresent(node -> {
+                // The check runs as an event, because a future would swallow its failure.
+                CompletableFuture<?> unused = node.propose(("<" + ++commands + ">").getBytes(UTF_8))
+                        .thenAccept(result -> time.scheduler.after(0, () -> acknowledge((String) result)));
+            });
+        }
+        time.afterUpTo(1_500, this::write);
+    }
+
+    /** Another history may begin only after an operator has removed each copy of the previous one. */
+    private void acknowledge(String result) {
+        time.note("acknowledged " + result);
+        if (history.startsWith(result)) {
+            return;
+        }
+        String start = history.substring(0, history.indexOf('>') + 1);
+        boolean removed = removes && hosts.stream().noneMatch(host -> host.store.history.startsWith(start));
+        if (!result.startsWith(history) && !removed) {
+            throw new AssertionError("two histories: " + history + " and " + result);
+        }
+        history = result;
+    }
+
+    private void repeatCommands() {
+        if (removes) {
+            remove();
+            assertThat(holders()).as("replicas after a repeated removal").isEmpty();
+            created.clear();
+            createOn(hostsWhere(host -> !host.hasRemoved(GROUP)));
+        } else if (holders().isEmpty()) {
+            assertThat(created).as("successful creations without a replica").isEmpty();
+            createOn(hostsWhere(host -> true));
+        } else {
+            creations.forEach(this::create);
+            if (moves.isEmpty()) {
+                assertThat(created).as("successful creations").isNotEmpty().allMatch(each -> each.hosts()
+                        .equals(holders()));
+            }
+            repeatMoves();
+            requireService();
+        }
+    }
+
+    private void repeatMoves() {
+        for (ReplicaMove move : moves) {
+            if (command(move, admin -> admin.move(move))) {
+                assertThat(holders()).as("replicas after: %s", move).doesNotContain(move.from());
+            }
+        }
+        Membership members = admin("the check").members(GROUP).membership();
+        assertThat(members.promotions()).as("unfinished moves").isEmpty();
+        // The group can change its members before an interrupted creation has reached all first ones.
+        assertThat(members.voters())
+                .as("voters with a deleted replica")
+                .noneMatch(hostsWhere(host -> host.hasRemoved(GROUP))::contains);
+    }
+
+    private void createOn(List<NodeId> ids) {
+        if (!ids.isEmpty()) {
+            Creation creation = new Creation(ids, pick(List.of("", "a", "b")));
+            assertThat(create(creation)).as("a creation with the unused id").isTrue();
+            requireService();
+            assertThat(history).startsWith(creation.state() + "<");
+        }
+    }
+
+    /** Requires that each voter with a replica applies a new command, after the first state that was reported. */
+    private void requireService() {
+        List<NodeId> voters = admin("the check").members(GROUP).membership().voters();
+        String before = history;
+        await("the group accepts a command", () -> !history.equals(before));
+        String latest = history;
+        for (SimulatedHost host : hosts) {
+            if (voters.contains(host.id) && holders().contains(host.id)) {
+                await("host " + host.id + " has the history", () -> host.store.history.startsWith(latest));
+            }
+        }
+        assertThat(created).as("successful creations of %s", latest).allMatch(each -> latest.startsWith(each.state()));
+    }
+
+    private void await(String outcome, BooleanSupplier reached) {
+        long deadlineNanos = time.scheduler.now() + Duration.ofMinutes(1).toNanos();
+        time.sleepUntil(() -> reached.getAsBoolean() || time.scheduler.now() > deadlineNanos);
+        assertThat(reached.getAsBoolean()).as(outcome).isTrue();
+    }
+
+    private List<NodeId> holders() {
+        return hostsWhere(host -> host.groups().contains(GROUP));
+    }
+
+    private List<NodeId> hostsWhere(Predicate<RaftHost> condition) {
+        return hosts.stream()
+                .flatMap(host -> Stream.ofNullable(host.running()))
+                .filter(condition)
+                .map(RaftHost::id)
+                .toList();
+    }
+
+    private List<NodeId> shuffled() {
+        List<NodeId> ids = new ArrayList<>(hosts.stream().map(host -> host.id).toList());
+        Collections.shuffle(ids, random);
+        return ids;
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

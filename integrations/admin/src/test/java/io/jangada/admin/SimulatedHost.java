@@ -1,0 +1,244 @@
+package io.jangada.admin;
+
+import io.jangada.HostEnvironment;
+import io.jangada.RaftHost;
+import io.jangada.api.GroupId;
+import io.jangada.api.NodeStatus;
+import io.jangada.api.RaftNode;
+import io.jangada.api.StateMachine;
+import io.jangada.api.StateMachineFactory;
+import io.jangada.api.spi.Clock;
+import io.jangada.api.spi.MessageReceiver;
+import io.jangada.api.spi.Transport;
+import io.jangada.core.config.Timing;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
+import io.jangada.core.model.PeerFeature;
+import io.jangada.node.LocalNode;
+import io.jangada.node.SharedTransport;
+import io.jangada.storage.disk.Disk;
+import io.jangada.testkit.disk.DiskOperation;
+import io.jangada.testkit.disk.Faults;
+import io.jangada.testkit.disk.SimDisk;
+import io.jangada.testkit.disk.Survival;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A machine that runs a {@link RaftHost} with one group, on virtual time and simulated disks. */
+final class SimulatedHost {
+    static final GroupId GROUP = new GroupId(7);
+    private static final GroupId CATALOG = new GroupId(-1);
+    private static final Timing TIMING = Timing.ofMillis(200, 800, 1_600);
+
+    final NodeId id;
+    final HistoryMachine.Store store = new HistoryMachine.Store();
+    private final SimulatedTime time;
+    private final List<SimulatedHost> all;
+    private final boolean durable;
+    private final Map<GroupId, SimDisk> disks = new LinkedHashMap<>();
+    private @Nullable Run run;
+    private long operationsLeft = Long.MAX_VALUE;
+
+    SimulatedHost(NodeId id, SimulatedTime time, List<SimulatedHost> all) {
+        this.id = id;
+        this.time = time;
+        this.all = all;
+        this.durable = time.random.nextBoolean();
+    }
+
+    /** Returns the running host, or null while the machine is down. */
+    @Nullable
+    RaftHost running() {
+        return run == null || !run.isAlive() ? null : run.host;
+    }
+
+    Optional<RaftNode<?>> node() {
+        return Optional.ofNullable(running()).flatMap(host -> host.node(GROUP));
+    }
+
+    void start() {
+        operationsLeft = Long.MAX_VALUE;
+        Run next = new Run();
+        run = next;
+        try {
+            next.host = RaftHost.builder()
+                    .self(id, "host" + id + ":1")
+                    .environment(next)
+                    .transport(config -> {
+                        next.incarnation = config.incarnation();
+                        return next;
+                    })
+                    .timing(TIMING)
+                    .segmentBytes(32 << 10)
+                    .stateMachines(new Machines(next))
+                    .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Lets the power fail after this number of further disk operations. */
+    void failAfter(long operations) {
+        if (running() != null) {
+            operationsLeft = operations;
+        }
+    }
+
+    /** Cuts the power, and restarts the host later. */
+    void crash() {
+        if (run != null) {
+            time.note("host " + id + " crashes");
+            run = null;
+            disks.values().forEach(disk -> disk.crash(Survival.random(time.random)));
+            time.afterUpTo(2_000, this::start);
+        }
+    }
+
+    private void beforeOperation(DiskOperation operation, long number, String file) throws IOException {
+        if (--operationsLeft == -1) {
+            time.scheduler.after(0, this::crash);
+        }
+        if (operationsLeft < 0) {
+            Faults.powerFailureAfter(0).before(operation, number, file);
+        }
+    }
+
+    /** One process on this machine. */
+    private final class Run implements HostEnvironment, Transport {
+        private final Map<GroupId, MessageReceiver> receivers = new HashMap<>();
+        private @Nullable RaftHost host;
+        private long incarnation;
+
+        boolean isAlive() {
+            return run == this && operationsLeft >= 0;
+        }
+
+        private void requireAlive() throws IOException {
+            if (!isAlive()) {
+                throw new IOException("the process has ended");
+            }
+        }
+
+        @Override
+        public Disk openCatalog() throws IOException {
+            return open(CATALOG);
+        }
+
+        @Override
+        public Disk open(GroupId group) throws IOException {
+            requireAlive();
+            return disks.computeIfAbsent(group, key -> {
+                SimDisk disk = new SimDisk("folder " + group + " of host " + id);
+                disk.setFaults(SimulatedHost.this::beforeOperation);
+                return disk;
+            });
+        }
+
+        @Override
+        public void delete(GroupId group) throws IOException {
+            requireAlive();
+            beforeOperation(DiskOperation.DELETE, 1, "folder");
+            disks.remove(group);
+        }
+
+        @Override
+        public Clock clock() {
+            return time.scheduler::now;
+        }
+
+        @Override
+        public long newSeed() {
+            return time.random.nextLong();
+        }
+
+        @Override
+        public long newIncarnation() {
+            return newSeed() | 1;
+        }
+
+        @Override
+        public SharedTransport share(NodeId self, Transport transport, Timing timing) {
+            SharedTransport shared = SharedTransport.assemble(self, transport, timing, clock(), newSeed());
+            shared.workers().forEach(worker -> time.run(worker, this::isAlive));
+            return shared;
+        }
+
+        @Override
+        public void start(LocalNode<?> node) {
+            BooleanSupplier runs = () -> isAlive() && node.status().health() != NodeStatus.Health.CLOSED;
+            node.workers().forEach(worker -> time.run(worker, runs));
+        }
+
+        @Override
+        public boolean ownsCurrentThread() {
+            return false;
+        }
+
+        @Override
+        public void register(GroupId group, MessageReceiver receiver) {
+            receivers.put(group, receiver);
+            for (SimulatedHost other : all) {
+                Run peer = other.run;
+                if (peer != null && peer != this && peer.receivers.containsKey(group)) {
+                    Set<PeerFeature> features = EnumSet.allOf(PeerFeature.class);
+                    receiver.peerConnected(other.id, peer.incarnation, features);
+                    peer.receivers.get(group).peerConnected(id, incarnation, features);
+                }
+            }
+        }
+
+        @Override
+        public void unregister(GroupId group) {
+            receivers.remove(group);
+        }
+
+        @Override
+        public void send(GroupId group, Message message) {
+            Run peer = all.get((int) message.to().value() - 1).run;
+            if (isAlive() && peer != null && peer.receivers.containsKey(group)) {
+                peer.receivers.get(group).receive(message);
+            }
+        }
+
+        @Override
+        public void members(GroupId group, Membership membership) {}
+
+        @Override
+        public void close() {}
+    }
+
+    private final class Machines implements StateMachineFactory<String> {
+        private final Run process;
+
+        Machines(Run process) {
+            this.process = process;
+        }
+
+        @Override
+        public StateMachine<String> open(GroupId group) throws IOException {
+            // The host has accepted the call, but does not list the replica yet.
+            time.mayPause();
+            process.requireAlive();
+            if (!durable) {
+                store.clear();
+            }
+            return new HistoryMachine(store, durable);
+        }
+
+        @Override
+        public void delete(GroupId group) throws IOException {
+            process.requireAlive();
+            store.clear();
+        }
+    }
+}
