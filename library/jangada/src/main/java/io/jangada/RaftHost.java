@@ -334,13 +334,24 @@ public final class RaftHost implements AutoCloseable {
      * first remove this member with {@link RaftNode#changeMembership}.
      *
      * <p>The group can return to this host with {@link Jangada#join}. The new replica has its own incarnation, so it
-     * votes only after the group has added it as a new member. If a first member has neither voted nor stored an entry,
-     * its removal leaves no record, and the id can name a new group.
+     * votes only after the group has added it as a new member.
      *
      * @return false if this host does not have the group
      * @throws IOException if the disk fails, or if the node still writes after ten seconds. Repeat the call to finish
      */
     public boolean remove(GroupId group) throws IOException {
+        return delete(group, false);
+    }
+
+    /**
+     * Removes a group as {@link #remove} does, to undo its creation. If the replica is a first member that has neither
+     * voted nor stored an entry, the host keeps no record, and the id can name a new group.
+     */
+    public boolean discard(GroupId group) throws IOException {
+        return delete(group, true);
+    }
+
+    private boolean delete(GroupId group, boolean freesId) throws IOException {
         RunningNode<?> node = beginChange(requireNonNull(group, "group"));
         try {
             if (!parts.catalog().contains(group)) {
@@ -355,8 +366,8 @@ public final class RaftHost implements AutoCloseable {
                             + " for the disk or for a snapshot. Nothing was deleted; repeat this call later");
                 }
             }
-            if (parts.catalog().removals(group) == 0
-                    && (node == null || node.status().raft().membership().index() == 0)
+            if (freesId
+                    && parts.catalog().removals(group) == 0
                     && parts.stores().isUnused(group, parts.catalog().logIncarnation(group))) {
                 takeLastMembers(group);
                 parts.catalog().markUnused(group);

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Lines of text in memory. A command appends a line and returns its number, so a command that is executed twice shows.
  */
-final class Lines implements StateMachine<String> {
+public final class Lines implements StateMachine<String> {
     private final List<String> lines = new ArrayList<>();
 
     @Override
@@ -24,7 +24,7 @@ final class Lines implements StateMachine<String> {
         return Integer.toString(lines.size());
     }
 
-    List<String> all() {
+    public List<String> all() {
         return List.copyOf(lines);
     }
 

@@ -309,7 +309,7 @@ record AdminActions(
             throw new AdminException(
                     "Another group has got the id " + group + ", so its replica stays. List the groups", false);
         }
-        own.remove(group);
+        boolean unused = index < 0 ? own.discard(group) : own.remove(group);
         return DONE;
     }
 }

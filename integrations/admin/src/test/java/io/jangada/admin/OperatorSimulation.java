@@ -190,6 +190,9 @@ final class OperatorSimulation {
         if (removes) {
             remove();
             assertThat(holders()).as("replicas after a repeated removal").isEmpty();
+            assertThat(hosts.stream().filter(host -> host.hasPromised).map(host -> host.id))
+                    .as("hosts that must remember the removal")
+                    .isSubsetOf(hostsWhere(host -> host.hasRemoved(GROUP)));
             created.clear();
             createOn(hostsWhere(host -> !host.hasRemoved(GROUP)));
         } else if (holders().isEmpty()) {

@@ -12,6 +12,7 @@ import io.jangada.api.spi.MessageReceiver;
 import io.jangada.api.spi.Transport;
 import io.jangada.core.config.Timing;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.VoteResponse;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.model.PeerFeature;
@@ -42,6 +43,9 @@ final class SimulatedHost {
 
     final NodeId id;
     final HistoryMachine.Store store = new HistoryMachine.Store();
+    /** True if a replica on this machine has ever voted or applied a command. */
+    boolean hasPromised;
+
     private final SimulatedTime time;
     private final List<SimulatedHost> all;
     private final boolean durable;
@@ -205,6 +209,8 @@ final class SimulatedHost {
         @Override
         public void send(GroupId group, Message message) {
             Run peer = all.get((int) message.to().value() - 1).run;
+            hasPromised |= isAlive()
+                    && (store.history.contains("<") || (message instanceof VoteResponse vote && vote.granted()));
             if (isAlive() && peer != null && peer.receivers.containsKey(group)) {
                 peer.receivers.get(group).receive(message);
             }
@@ -227,8 +233,13 @@ final class SimulatedHost {
         @Override
         public StateMachine<String> open(GroupId group) throws IOException {
             // The host has accepted the call, but does not list the replica yet.
-            time.mayPause();
+            for (int draws = 0; draws < 10; draws++) {
+                time.mayPause();
+            }
             process.requireAlive();
+            if (time.faultRate > 0 && time.random.nextInt(5) == 0) {
+                failAfter(time.random.nextInt(50));
+            }
             if (!durable) {
                 store.clear();
             }

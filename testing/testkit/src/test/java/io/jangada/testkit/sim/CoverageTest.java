@@ -57,6 +57,8 @@ class CoverageTest {
     private static List<String> missing(Coverage coverage) {
         List<String> missing = new ArrayList<>(coverage.missingOptions(RaftConfig.class));
         missing.addAll(coverage.missingMethods(RaftHost.class));
+        // The OperatorSimulation of jangada-admin draws it.
+        missing.remove("RaftHost.discard(GroupId)");
         missing.addAll(coverage.missingMethods(RaftNode.class));
         return missing;
     }

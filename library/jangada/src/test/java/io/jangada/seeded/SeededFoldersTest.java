@@ -1,9 +1,13 @@
-package io.jangada;
+package io.jangada.seeded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.Jangada;
+import io.jangada.Lines;
+import io.jangada.LocalNetwork;
+import io.jangada.RaftHost;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
 import io.jangada.core.model.NodeId;
@@ -11,7 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -48,7 +54,8 @@ class SeededFoldersTest {
     void theGroupContinues(String use, boolean withBackup, String expected, @TempDir Path folder) throws IOException {
         unpack(use, folder);
         for (String kind : List.of("node", "host")) {
-            try (Resources opened = new Resources()) {
+            Deque<Runnable> opened = new ArrayDeque<>();
+            try {
                 List<Lines> lines = List.of(new Lines(), new Lines());
                 List<RaftNode<String>> nodes = new ArrayList<>();
                 for (int id = 1; id <= 2; id++) {
@@ -58,7 +65,7 @@ class SeededFoldersTest {
                             .requestTimeout(Duration.ofMinutes(1));
                     RaftNode<String> node =
                             (withBackup ? builder.initialState(folder.resolve("backup")) : builder).start();
-                    opened.add(node::close);
+                    opened.push(node::close);
                     nodes.add(node);
                 }
                 nodes.get(0).readBarrier().join();
@@ -69,11 +76,14 @@ class SeededFoldersTest {
                             .as(kind)
                             .isEqualTo(expected);
                 }
+            } finally {
+                opened.forEach(Runnable::run);
             }
         }
     }
 
-    private Jangada<String> builder(String kind, int id, Path data, Lines lines, Resources opened) throws IOException {
+    private Jangada<String> builder(String kind, int id, Path data, Lines lines, Deque<Runnable> opened)
+            throws IOException {
         if (kind.equals("node")) {
             return Jangada.builder(lines)
                     .self(id, "n" + id + ":1")
@@ -87,7 +97,7 @@ class SeededFoldersTest {
                 .segmentBytes(32 << 10)
                 .spreadLeaders(false)
                 .start();
-        opened.add(host::close);
+        opened.push(host::close);
         return host.group(new GroupId(7), lines);
     }
 

@@ -1,9 +1,14 @@
-package io.jangada;
+package io.jangada.seeded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.HostBuilder;
+import io.jangada.Jangada;
+import io.jangada.Lines;
+import io.jangada.LocalNetwork;
+import io.jangada.RaftHost;
 import io.jangada.api.ClusterId;
 import io.jangada.api.GroupId;
 import io.jangada.api.RaftNode;
@@ -140,18 +145,18 @@ class InitialStateTest {
     void onlyAReplicaThatHasTakenPartKeepsItsIdAfterItsRemoval() throws IOException {
         try (RaftHost host = host().start()) {
             host.group(GROUP, new Lines()).peer(2, "n2:1").start();
-            host.remove(GROUP);
+            host.discard(GROUP);
             host.group(GROUP, new Lines())
                     .peer(2, "n2:1")
                     .initialState(backupOf("other"))
                     .start();
-            host.remove(GROUP);
+            host.discard(GROUP);
         }
         try (RaftHost host = host().start()) {
             RaftNode<String> node =
                     host.group(GROUP, new Lines()).initialState(right).start();
             assertThat(node.propose(new byte[1], MINUTE).join()).isEqualTo("2");
-            host.remove(GROUP);
+            host.discard(GROUP);
             assertThat(host.hasRemoved(GROUP)).isTrue();
         }
     }

@@ -1,0 +1,5 @@
+/** Tests groups that start from a backup. */
+@NullMarked
+package io.jangada.seeded;
+
+import org.jspecify.annotations.NullMarked;
