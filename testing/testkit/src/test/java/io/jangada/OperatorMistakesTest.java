@@ -101,7 +101,8 @@ class OperatorMistakesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMemberIgnoresASecondStartFromItsBackup(boolean withLaterMembership, @TempDir Path folder) throws IOException {
+    void aMemberDoesNotFollowASecondStartFromItsBackup(boolean withLaterMembership, @TempDir Path folder)
+            throws IOException {
         world.mayFork = true;
         PortableSnapshot.write(StateSnapshot.of(OperatedHistory.bytesOf(-1)), folder.resolve("backup"));
         var seeded = ids(1, 2, 3).andThen((builder, self) -> builder.initialState(folder.resolve("backup")));
@@ -118,7 +119,7 @@ class OperatorMistakesTest {
         }
         machine(3).isolated = false;
         pass();
-        assertReady(3);
+        assertThat(machine(3).status().failure()).hasMessageContaining("split brain");
         assertThat(machine(3).members().voters()).hasSize(1);
     }
 

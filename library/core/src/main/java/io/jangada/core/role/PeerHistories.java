@@ -208,7 +208,7 @@ final class PeerHistories {
      */
     boolean startsAlike(NodeId node) {
         if (!isChecked(node) || isProven(of(node))) {
-            return true;
+            return !isChecked(node) || context.memberships.latest().index() == 0;
         }
         Lineage claimed = of(node).claimed;
         return claimed != null

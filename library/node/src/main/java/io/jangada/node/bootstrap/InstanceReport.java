@@ -93,7 +93,13 @@ public record InstanceReport(
     }
 
     boolean isOfOtherGroup(InstanceReport other) {
-        return lineage.relationTo(other.lineage) == Lineage.Relation.OTHER
+        Lineage.Relation relation = lineage.relationTo(other.lineage);
+        // A leader of the same group would have a folder in common with this membership, or a later one.
+        boolean rivals = relation == Lineage.Relation.UNKNOWN
+                && other.leads()
+                && lineage.hasEvidence()
+                && other.lineage.hasEvidence();
+        return (relation == Lineage.Relation.OTHER || rivals)
                 && !lineage.precedesAddition(id, incarnation, other.lineage)
                 && !other.lineage.precedesAddition(other.id, other.incarnation, lineage);
     }
