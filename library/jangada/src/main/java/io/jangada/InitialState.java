@@ -133,6 +133,10 @@ final class InitialState {
         return found;
     }
 
+    static long identity(Path backup, Membership members, StoreOwner owner) throws IOException {
+        return identified(backup, members, owner).identity();
+    }
+
     private static Membership identified(Path backup, Membership first, StoreOwner owner) throws IOException {
         try (InputStream in = Files.newInputStream(backup)) {
             return FirstIdentity.given(first, PortableSnapshot.open(in).meta(), owner.group());

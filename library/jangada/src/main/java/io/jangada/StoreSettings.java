@@ -40,7 +40,9 @@ final class StoreSettings {
     /** Runs before empty stores and an empty state machine get the initial state. */
     Step beforeInitialState = () -> {};
 
-    private @Nullable StoreFactory<Disk> disk;
+    @Nullable
+    StoreFactory<Disk> disk;
+
     private @Nullable HostStores host;
 
     interface Step {
