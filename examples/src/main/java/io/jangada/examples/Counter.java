@@ -1,15 +1,17 @@
 package io.jangada.examples;
 
 import io.jangada.Jangada;
+import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Scanner;
 
-/** A replicated counter. Arguments: the number of this node, then the addresses of all nodes. Type numbers to add. */
+/** A replicated counter. Arguments: this node's address, then all addresses with commas. Type numbers to add. */
 public final class Counter implements StateMachine<Long> {
     private long sum;
 
@@ -20,13 +22,11 @@ public final class Counter implements StateMachine<Long> {
     }
 
     public static void main(String[] args) throws Exception {
-        int self = Integer.parseInt(args[0]);
+        String name = args[0].replace(':', '-');
         Jangada<Long> builder = Jangada.builder(new Counter())
-                .directory(Path.of("counter-" + self))
+                .members(MemberList.of(List.of(args[1].split(","))).self(args[0]))
+                .directory(Path.of("counter-" + name))
                 .requestTimeout(Duration.ofMinutes(1)); // Time to start the other nodes.
-        for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
-        }
         try (RaftNode<Long> node = builder.start();
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {
             while (in.hasNextLong()) {

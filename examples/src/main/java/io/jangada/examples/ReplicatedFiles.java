@@ -1,6 +1,7 @@
 package io.jangada.examples;
 
 import io.jangada.Jangada;
+import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
@@ -151,17 +152,15 @@ public final class ReplicatedFiles implements StateMachine<String> {
     /**
      * Starts a node. Type {@code name=text} to write a file and {@code name} to read it.
      *
-     * @param args the number of this node, then the addresses of all nodes
+     * @param args this node's address, then all addresses with commas
      */
     public static void main(String[] args) throws Exception {
-        int self = Integer.parseInt(args[0]);
-        ReplicatedFiles files = new ReplicatedFiles(Path.of("files-" + self + "-state"));
+        String name = args[0].replace(':', '-');
+        ReplicatedFiles files = new ReplicatedFiles(Path.of("files-" + name + "-state"));
         Jangada<String> builder = Jangada.builder(files)
-                .directory(Path.of("files-" + self))
+                .members(MemberList.of(List.of(args[1].split(","))).self(args[0]))
+                .directory(Path.of("files-" + name))
                 .requestTimeout(Duration.ofMinutes(1)); // Time to start the other nodes.
-        for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
-        }
         try (RaftNode<String> node = builder.start();
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {
             while (in.hasNextLine()) {

@@ -1,6 +1,7 @@
 package io.jangada.examples;
 
 import io.jangada.Jangada;
+import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.List;
 import java.util.Scanner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -83,17 +85,15 @@ public final class ReplicatedMap implements StateMachine<String> {
     /**
      * Starts a node. Type {@code key=value} to set a value and {@code key} to read it.
      *
-     * @param args the number of this node, then the addresses of all nodes
+     * @param args this node's address, then all addresses with commas
      */
     public static void main(String[] args) throws Exception {
-        int self = Integer.parseInt(args[0]);
+        String name = args[0].replace(':', '-');
         ReplicatedMap map = new ReplicatedMap();
         Jangada<String> builder = Jangada.builder(map)
-                .directory(Path.of("map-" + self))
+                .members(MemberList.of(List.of(args[1].split(","))).self(args[0]))
+                .directory(Path.of("map-" + name))
                 .requestTimeout(Duration.ofMinutes(1)); // Time to start the other nodes.
-        for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
-        }
         try (RaftNode<String> node = builder.start();
                 Scanner in = new Scanner(System.in, StandardCharsets.UTF_8)) {
             while (in.hasNextLine()) {

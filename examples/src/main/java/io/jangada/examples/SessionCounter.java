@@ -1,6 +1,7 @@
 package io.jangada.examples;
 
 import io.jangada.Jangada;
+import io.jangada.MemberList;
 import io.jangada.api.RaftNode;
 import io.jangada.session.ResultCodec;
 import io.jangada.session.Session;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Scanner;
 
 /**
@@ -41,15 +43,13 @@ public final class SessionCounter {
     /**
      * Starts a node. Type numbers to add.
      *
-     * @param args the number of this node, then the addresses of all nodes
+     * @param args this node's address, then all addresses with commas
      */
     public static void main(String[] args) throws Exception {
-        int self = Integer.parseInt(args[0]);
+        String name = args[0].replace(':', '-');
         Jangada<SessionReply<Long>> builder = Jangada.builder(new SessionStateMachine<>(new Counter(), RESULTS))
-                .directory(Path.of("session-counter-" + self));
-        for (int id = 1; id < args.length; id++) {
-            builder = id == self ? builder.self(id, args[id]) : builder.peer(id, args[id]);
-        }
+                .members(MemberList.of(List.of(args[1].split(","))).self(args[0]))
+                .directory(Path.of("session-counter-" + name));
         SessionOptions options = SessionOptions.DEFAULT.withDeadline(DEADLINE);
         try (RaftNode<SessionReply<Long>> node = builder.start();
                 Session<Long> session = Session.open(node, options).get();

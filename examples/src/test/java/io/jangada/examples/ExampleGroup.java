@@ -49,8 +49,8 @@ final class ExampleGroup implements AutoCloseable {
                 "-cp",
                 classPath,
                 program.getName(),
-                Integer.toString(id)));
-        command.addAll(addresses);
+                addresses.get(id - 1)));
+        command.add(String.join(",", addresses));
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(log(id).toFile()))

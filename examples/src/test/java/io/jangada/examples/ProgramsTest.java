@@ -32,6 +32,10 @@ final class ProgramsTest {
     @Test
     void sessionCounterAddsEachNumberOnceWhenALeaderFails() throws Exception {
         try (ExampleGroup group = new ExampleGroup(SessionCounter.class, folder)) {
+            // The bootstrap needs all nodes.
+            for (int id = 1; id <= 3; id++) {
+                assertThat(group.type(id, "0")).isEqualTo("0");
+            }
             int sum = 0;
             // One of the nodes is the leader, so a leader is killed at least once.
             for (int killed = 1; killed <= 3; killed++) {

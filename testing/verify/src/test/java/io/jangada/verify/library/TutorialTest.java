@@ -45,9 +45,9 @@ final class TutorialTest {
         follow();
         String path = folder.resolve("classes") + File.pathSeparator + LibraryPath.asText();
         String address = "127.0.0.1:" + FreePorts.take(1).get(0);
-        assertThat(answers("color=red\nsnapshot\nsize=9\n", "-cp", path, "demo.Main", "1", address))
+        assertThat(answers("color=red\nsnapshot\nsize=9\n", "-cp", path, "demo.Main", address, address))
                 .containsExactly("-> stored", "-> taken", "-> stored");
-        assertThat(answers("color\nsize\nshape\n", "-p", path, "-m", "demo/demo.Main", "1", address))
+        assertThat(answers("color\nsize\nshape\n", "-p", path, "-m", "demo/demo.Main", address, address))
                 .containsExactly("-> red", "-> 9", "-> missing");
     }
 
