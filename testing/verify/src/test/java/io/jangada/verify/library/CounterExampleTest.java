@@ -55,8 +55,8 @@ final class CounterExampleTest {
                     "-cp",
                     classPath,
                     CounterProgram.NAME,
-                    Integer.toString(id)));
-            command.addAll(addresses);
+                    addresses.get(id - 1)));
+            command.add(String.join(",", addresses));
             nodes.add(InteractiveProcess.start(command, folder, "counter-" + id + ".log"));
         }
         try {
@@ -80,6 +80,7 @@ final class CounterExampleTest {
         Files.writeString(descriptor, "module counter { requires io.jangada; exports io.jangada.examples; }\n");
         Path classes = CounterProgram.compile(
                 folder, List.of("--module-path", LibraryPath.asText()), List.of(descriptor, CounterProgram.source()));
+        String address = "127.0.0.1:" + FreePorts.next();
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of(
                         ServerCommand.java(),
@@ -88,8 +89,8 @@ final class CounterExampleTest {
                         classes + File.pathSeparator + LibraryPath.asText(),
                         "--module",
                         "counter/" + CounterProgram.NAME,
-                        "1",
-                        "127.0.0.1:" + FreePorts.take(1).get(0)),
+                        address,
+                        address),
                 folder,
                 "5\n7\n",
                 LIMIT);

@@ -60,6 +60,7 @@ final class MissingLogTest {
     }
 
     private String run(String library) {
+        String address = "127.0.0.1:" + FreePorts.next();
         ChildProcess.Finished finished = ChildProcess.run(
                 List.of(
                         ServerCommand.java(),
@@ -67,8 +68,8 @@ final class MissingLogTest {
                         "-cp",
                         CounterProgram.compile(folder) + File.pathSeparator + library,
                         CounterProgram.NAME,
-                        "1",
-                        "127.0.0.1:" + FreePorts.take(1).get(0)),
+                        address,
+                        address),
                 folder,
                 "5\n",
                 Duration.ofSeconds(60));
