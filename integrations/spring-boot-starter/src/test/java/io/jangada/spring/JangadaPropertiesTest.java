@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.Jangada;
+import io.jangada.RaftHost;
 import io.jangada.core.config.Options;
 import io.jangada.core.config.Timing;
 import io.jangada.node.SnapshotPolicy;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -43,9 +45,45 @@ class JangadaPropertiesTest {
         "tls.certificate, n1.crt, tls.key, all three files"
     })
     void anErrorNamesThePropertyAndTheRemedy(String name, String value, String reported, String remedy) {
-        BuilderSettings settings = new BuilderSettings(bind(name, value));
+        BuilderSettings settings =
+                new BuilderSettings(bind(name, value), new GroupProperties(List.of(), "", List.of(), "", false));
         assertThatThrownBy(() -> settings.applyTo(Jangada.builder(new StarterTest.Counter())))
                 .hasMessageContainingAll("jangada." + reported + " ", remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jangada-group.members, '', jangada-group.members, It is missing",
+        "jangada-group.members, localhost, jangada-group.members, host:port",
+        "jangada-group.members, 0.0.0.0:7000, jangada-group.members, cannot connect",
+        "jangada-group.members, 'a:1, A:1', jangada-group.members, each address once",
+        "jangada-group.self, a, jangada-group.self, host:port",
+        "jangada-group.remove, a:1, jangada-group.remove, Omit them from the list",
+        "jangada-group.recover, true, jangada-group.recover, Copy it from the log",
+        "jangada.id, 1, jangada-group.members, Omit jangada.id",
+        "jangada.members.1, a:1, jangada-group.members, Omit jangada.id",
+        "jangada.join, true, jangada-group.members, Omit jangada.id",
+        "jangada.directory, '', jangada.directory, It is missing"
+    })
+    void anErrorInTheListNamesThePropertyAndTheRemedy(String name, String value, String reported, String remedy) {
+        assertThatThrownBy(() -> listed(name, value).applyTo(Jangada.builder(new StarterTest.Counter())))
+                .hasMessageContainingAll(reported + " ", remedy);
+    }
+
+    @Test
+    void aHostTakesNoList() {
+        assertThatThrownBy(() -> listed("jangada.directory", "d").applyTo(RaftHost.builder()))
+                .hasMessageContaining("A host needs an id");
+    }
+
+    private static BuilderSettings listed(String name, String value) {
+        Map<String, String> all = new HashMap<>(
+                Map.of("jangada-group.members", "a:1", "jangada-group.self", "a:1", "jangada.directory", "d"));
+        all.put(name, value);
+        Binder binder = new Binder(new MapConfigurationPropertySource(all));
+        return new BuilderSettings(
+                binder.bindOrCreate("jangada", JangadaProperties.class),
+                binder.bindOrCreate(GroupProperties.PREFIX, GroupProperties.class));
     }
 
     @Test
@@ -61,7 +99,7 @@ class JangadaPropertiesTest {
         String metadata = Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
         String page = Files.readString(Path.of("../../docs/library/spring-boot.md"))
                 + Files.readString(Path.of("../../docs/library/coordination/spring.md"));
-        Pattern property = Pattern.compile("\"name\": \"jangada(?:-coordination)?\\.([^\"]+)\"[^}]+");
+        Pattern property = Pattern.compile("\"name\": \"jangada(?:-coordination|-group)?\\.([^\"]+)\"[^}]+");
         assertThat(property.matcher(metadata.substring(metadata.indexOf("\"properties\"")))
                         .results())
                 .hasSizeGreaterThan(15)

@@ -1,0 +1,162 @@
+package io.jangada.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.MemberList;
+import io.jangada.api.NodeStatus;
+import io.jangada.ports.FreePorts;
+import io.jangada.remote.RemoteTls;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.x509.CertificateProfile;
+import io.jangada.transport.x509.CertificateProfile.Use;
+import io.jangada.transport.x509.KeyedCertificate;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Instances with one list of members, real folders and ports. */
+@Timeout(180)
+final class ListedGroupTest {
+    private static final int OFFSET = 4;
+
+    private final int firstPort = FreePorts.takeRange(2 * OFFSET);
+    private final Deque<Coordination> started = new ArrayDeque<>();
+    private final Path folder;
+
+    ListedGroupTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void close() {
+        started.forEach(Coordination::close);
+    }
+
+    private String address(int instance) {
+        return "127.0.0.1:" + (firstPort + instance);
+    }
+
+    private MemberList list(int size) {
+        return MemberList.of(IntStream.range(0, size).mapToObj(this::address).toList());
+    }
+
+    private CoordinationBuilder instance(int instance, MemberList list) {
+        return Coordination.builder()
+                .members(list.self(address(instance)))
+                .directory(folder.resolve("data" + instance))
+                .clientPortOffset(OFFSET)
+                .timeToLive(Duration.ofHours(1))
+                .requestTimeout(Duration.ofMinutes(1));
+    }
+
+    private Coordination start(CoordinationBuilder builder) throws IOException {
+        started.push(builder.start());
+        return started.getFirst();
+    }
+
+    private static NodeStatus status(Coordination member) {
+        return member.node().orElseThrow().status();
+    }
+
+    private static long nextId(Coordination instance) throws InterruptedException {
+        Eventually.until(() -> instance.status().connected());
+        return instance.counter("ids").addAndGet(1);
+    }
+
+    private void assertNoClientPort() {
+        assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), firstPort + OFFSET).close())
+                .isInstanceOf(ConnectException.class);
+    }
+
+    @Test
+    void membersWaitForAllAddressesAndReplaceAnEmptyDisk() throws Exception {
+        Coordination first = start(instance(0, list(3)));
+        Coordination second = start(instance(1, list(3)));
+        Eventually.until(() -> String.valueOf(first.status().problem()).contains("(" + address(2) + ": "));
+        Coordination third = start(instance(2, list(3)));
+        assertThat(List.of(nextId(first), nextId(second), nextId(third))).containsExactly(1L, 2L, 3L);
+
+        third.close();
+        Coordination emptied = start(instance(2, list(3)).directory(folder.resolve("empty")));
+        assertThat(nextId(emptied)).isEqualTo(4);
+        first.close();
+        assertThat(nextId(emptied)).isEqualTo(5);
+    }
+
+    @Test
+    void anInstanceOutsideTheListIsAClientWithoutAFolder() throws Exception {
+        Coordination member = start(instance(0, list(1)));
+        Coordination client = start(instance(1, list(1)));
+        assertThat(List.of(nextId(member), nextId(client))).containsExactly(1L, 2L);
+        assertThat(client.node()).isEmpty();
+        assertThat(folder.resolve("data1")).doesNotExist();
+    }
+
+    @Test
+    void aRemovedInstanceLeavesTheGroupAndContinuesAsAClient() throws Exception {
+        Coordination staying = start(instance(0, list(2)));
+        try (Coordination member = start(instance(1, list(2)))) {
+            assertThat(nextId(member)).isOne();
+        }
+        try (Coordination removed = start(instance(1, list(1).removing(List.of(address(1)))))) {
+            assertThat(nextId(removed)).isEqualTo(2);
+            assertThat(removed.node()).isEmpty();
+            assertThat(status(staying).raft().currentMembership().members()).hasSize(1);
+        }
+        assertThat(nextId(staying)).isEqualTo(3);
+        assertThat(folder.resolve("data1")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void membersWithTlsAcceptClientsOnlyWithTls() throws Exception {
+        Duration day = Duration.ofDays(1);
+        KeyedCertificate signer = KeyedCertificate.selfSigned(CertificateProfile.authority("ca", day));
+        KeyedCertificate own =
+                signer.issue(CertificateProfile.tls("n", List.of("127.0.0.1"), Set.of(Use.SERVER, Use.CLIENT), day));
+        Path authority = Files.writeString(folder.resolve("ca.crt"), signer.certificatePem());
+        Path certificate = Files.writeString(folder.resolve("n.crt"), own.certificatePem());
+        Path key = Files.writeString(folder.resolve("n.key"), own.keyPem());
+        List<CoordinationBuilder> all = IntStream.range(0, 3)
+                .mapToObj(
+                        i -> instance(i, list(2)).node(node -> node.tls(PeerTls.ofFiles(certificate, key, authority))))
+                .toList();
+
+        Coordination closed = start(all.get(0));
+        assertNoClientPort();
+        assertThatThrownBy(all.get(2)::start).hasMessageContaining("set clientTls on all instances");
+        closed.close();
+
+        for (CoordinationBuilder builder : all) {
+            start(builder.clientTls(RemoteTls.mutual(certificate, key, authority)));
+        }
+        assertThat(nextId(started.getFirst())).isOne();
+    }
+
+    @Test
+    void wrongSettingsFailAtTheStartAndLeaveNothingOpen() throws Exception {
+        assertThatThrownBy(instance(0, list(1)).alone()::start).hasMessageContaining("exactly one way");
+        assertThatThrownBy(instance(0, list(1)).self(1, address(0))::start).hasMessageContaining("Cannot combine");
+        assertThatThrownBy(instance(0, list(2)).members(list(2))::start).hasMessageContaining("MemberList.self");
+        assertThatThrownBy(Coordination.builder().members(address(0))::start).hasMessageContaining("directory(path)");
+        assertThatThrownBy(instance(0, list(1)).clientPortOffset(65_000)::start).hasMessageContaining("or 0");
+        assertThatThrownBy(instance(1, list(1)).clientPortOffset(0)::start)
+                .hasMessageContaining("set clientPortOffset");
+
+        assertThat(nextId(start(instance(0, list(1)).clientPortOffset(0)))).isOne();
+        assertNoClientPort();
+    }
+}
