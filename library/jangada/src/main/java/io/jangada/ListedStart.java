@@ -72,7 +72,10 @@ final class ListedStart {
                 list != null,
                 list == null ? new TreeSet<>() : list.removed,
                 settings.moved,
-                backup == null ? 0 : InitialState.identity(backup, Membership.NONE, site.owner()));
+                backup == null
+                        ? 0
+                        : InitialState.identified(backup, Membership.NONE, site.owner())
+                                .identity());
         SurveySetup setup = new SurveySetup(
                 ports.transport(),
                 shown,

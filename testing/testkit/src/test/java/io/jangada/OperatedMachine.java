@@ -101,6 +101,7 @@ final class OperatedMachine implements Site {
         Jangada<Long> builder = new Jangada<>(state, ofNode, stores, null, null)
                 .timing(Timing.ofMillis(150, 500, 1_000))
                 .snapshots(world.snapshots)
+                .limits(world.limits)
                 .snapshotLimits(SnapshotLimits.DEFAULT.withTrailingEntries(2));
         settings.accept(builder);
         endpoint = new PeerSettings();
@@ -205,6 +206,7 @@ final class OperatedMachine implements Site {
 
     private final class Turns {
         private final Worker worker;
+        private final int start = starts;
         private long plannedNanos = Long.MAX_VALUE;
 
         Turns(Worker worker) {
@@ -212,7 +214,7 @@ final class OperatedMachine implements Site {
         }
 
         void plan(long atNanos) {
-            if (atNanos < plannedNanos) {
+            if (atNanos < plannedNanos && start == starts) {
                 plannedNanos = atNanos;
                 later(atNanos - world.now(), () -> {
                     if (plannedNanos == atNanos) {
