@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
 import io.jangada.backup.write.ArchiveStatus;
-import io.jangada.backup.write.ArchiveWriter;
+import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
 import io.jangada.server.api.call.Backend;
@@ -362,7 +362,7 @@ public final class JangadaServer implements AutoCloseable {
         if (config.archive() == null || started.recording() == null) {
             return null;
         }
-        ArchiveWriter writer = ArchiveWriter.start(
+        ArchiveThreads writer = new ArchiveThreads(
                 config.archive(), started.recording(), new ArchiveWork(started.node(), started.store(), identity));
         opened("archive", writer);
         return writer::status;

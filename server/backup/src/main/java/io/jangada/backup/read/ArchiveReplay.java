@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary store that repeats the history of a cluster. It needs the memory and disk space of a member. Not
@@ -46,7 +47,7 @@ public final class ArchiveReplay implements AutoCloseable {
     private final BackupArchive archive;
     private final ArchiveTimeline timeline;
     private final ReplayReport report;
-    private final Path folder;
+    private final @Nullable Path folder;
     private final KeyValueStore store;
     private ArchivePoint position = new ArchivePoint(0, 0, 0, 0);
     private long batchBytes;
@@ -67,6 +68,11 @@ public final class ArchiveReplay implements AutoCloseable {
         }
         store.responses().enable();
     }
+
+/** Creates the store in memory. */
+public ArchiveReplay(BackupArchive archive, ArchiveTimeline timeline, ReplayReport report) {
+this.archive = archive; this.timeline = timeline; this.report = report; this.folder = null; this.store = KeyValueStore.inMemory();
+}
 
     public KeyValueStore store() {
         return store;
@@ -221,8 +227,7 @@ public final class ArchiveReplay implements AutoCloseable {
     public void close() throws IOException {
         try {
             store.close();
-        } finally {
-            FolderTree.delete(folder);
+        } finally { if (folder != null) { FolderTree.delete(folder); }
         }
     }
 }

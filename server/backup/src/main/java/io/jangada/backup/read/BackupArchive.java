@@ -31,7 +31,11 @@ public final class BackupArchive implements AutoCloseable {
 
     /** Lists the archive. Throws {@link ArchiveException} if there is none at this URL. */
     public static BackupArchive open(ArchiveUrl url, ArchiveKeys keys) throws IOException {
-        ObjectStore objects = url.open(DiskRoom.ANY);
+        return open(url, url.open(DiskRoom.ANY), keys);
+}
+
+/** Lists the archive in this store, which it closes. */
+public static BackupArchive open(ArchiveUrl url, ObjectStore objects, ArchiveKeys keys) throws IOException {
         try {
             List<ArchiveTimeline> timelines = new ArrayList<>();
             for (TimelineName name : TimelineName.list(objects)) {

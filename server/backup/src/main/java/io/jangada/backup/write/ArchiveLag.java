@@ -25,11 +25,12 @@ final class ArchiveLag {
     private volatile long archived;
 
     /** Each change that cannot be restored was applied at this time or later. */
-    private volatile long safeMillis = System.currentTimeMillis();
+    private volatile long safeMillis;
 
     ArchiveLag(ArchiveSettings settings, RecordingStore source, FullBackups fulls) {
         this.settings = settings;
         this.source = source;
+        this.safeMillis = source.clock.epochMillis();
         this.fulls = fulls;
     }
 
@@ -62,7 +63,7 @@ final class ArchiveLag {
 
     /** Returns whether a change cannot be restored yet. */
     boolean update() {
-        long now = System.currentTimeMillis();
+        long now = source.clock.epochMillis();
 
         boolean waiting = hasChanges() || !hasBase();
         if (!waiting) {
@@ -73,7 +74,7 @@ final class ArchiveLag {
 
     /** Finds the oldest waiting change. The buffer must cover the end of the archive. */
     void measure(SegmentUpload segments, long applied) throws IOException {
-        long now = System.currentTimeMillis();
+        long now = source.clock.epochMillis();
         ArchivedChange first = segments.firstChange(archived, applied);
         if (first == null) {
             archived = Math.max(archived, applied);
@@ -90,7 +91,7 @@ final class ArchiveLag {
                 newest == null ? 0 : newest.to().revision(),
                 newest == null ? 0 : newest.to().timeMillis(),
                 full == null ? 0 : full.to().timeMillis(),
-                hasChanges() || !hasBase() ? Math.max(1, System.currentTimeMillis() - safeMillis) : 0,
+                hasChanges() || !hasBase() ? Math.max(1, source.clock.epochMillis() - safeMillis) : 0,
                 settings.interval().toMillis(),
                 gaps.get(),
                 problem.isEmpty() && full != null && isOverdue(full)
@@ -103,6 +104,6 @@ final class ArchiveLag {
                 .time()
                 .plus(settings.fullInterval().multipliedBy(2))
                 .plus(GRACE)
-                .isBefore(Instant.now());
+                .isBefore(Instant.ofEpochMilli(source.clock.epochMillis()));
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the archive current. It runs on each member, on its own thread, and the node never waits for it.
+ * Keeps the archive current. It runs on each member, and the node never waits for it.
  *
  * <ul>
  *   <li>The leader writes. The others only look at the archive, and release the changes that it has.
@@ -24,10 +25,8 @@ import org.slf4j.LoggerFactory;
  *   <li>If no member has the next change, the leader starts a new chain with a full backup. That records the gap.
  * </ul>
  */
-public final class ArchiveWriter implements AutoCloseable {
+final class ArchiveWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
-    private static final long MAX_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long LAST_ROUND_MILLIS = 3_000;
 
     /** Times in intervals. A round comes twice in an interval, which leaves the other half for the upload. */
     private static final double ROUND = 0.5;
@@ -44,10 +43,8 @@ public final class ArchiveWriter implements AutoCloseable {
     private final SegmentUpload segments;
     private final FullBackups fulls;
     private final ArchiveLag lag;
-    private final Thread thread = new Thread(this::run, "jangada-archive");
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
 
-    private volatile boolean stopping;
     private volatile String problem = "";
     private @Nullable TimelineCursor cursor;
 
@@ -58,68 +55,43 @@ public final class ArchiveWriter implements AutoCloseable {
     private long fullsListedNanos;
 
     /** The last time at which the archive had progress, nothing to do, or a failure that all members may have had. */
-    private long progressNanos = System.nanoTime();
+    private long progressNanos;
 
     private boolean led;
 
-    private ArchiveWriter(
-            ArchiveSettings settings, RecordingStore source, ArchivingMember member, ObjectStore objects) {
+    /** Creates a writer without threads: the caller runs its steps, and the executor its long tasks. */
+ArchiveWriter(ArchiveSettings settings, RecordingStore source, ArchivingMember member, ObjectStore objects, Executor background) {
         this.settings = settings;
         this.source = source;
+        this.startNanos = source.clock.nanoTime();
+        this.progressNanos = source.clock.nanoTime();
         this.member = member;
         this.objects = objects;
         this.timelines = new TimelineChoice(objects, source, member);
         this.segments = new SegmentUpload(settings, objects, source);
-        this.fulls = new FullBackups(settings, objects, source);
+        this.fulls = new FullBackups(settings, objects, source, background);
         this.lag = new ArchiveLag(settings, source, fulls);
         this.roundNanos = startNanos - settings.intervals(IDLE_ROUND);
         this.fullsListedNanos = roundNanos;
     }
 
-    /** Starts the work, after {@link FirstUse#check}. Close the writer before the node and the store. */
-    public static ArchiveWriter start(ArchiveSettings settings, RecordingStore source, ArchivingMember member)
-            throws IOException {
-        new FirstUse(settings).confirm();
-        return start(settings, source, member, settings.url().open(settings.room()));
-    }
-
-    static ArchiveWriter start(
-            ArchiveSettings settings, RecordingStore source, ArchivingMember member, ObjectStore objects) {
-        ArchiveWriter writer = new ArchiveWriter(settings, source, member, objects);
-        writer.thread.setDaemon(true);
-        writer.thread.start();
-        return writer;
-    }
-
     /** Returns the current state without waiting. Thread-safe. */
-    public ArchiveStatus status() {
+    ArchiveStatus status() {
         return lag.status(problem.isEmpty() ? fulls.problem() : problem);
     }
 
-    private void run() {
-        try (objects) {
-            boolean last = false;
-            while (!last) {
-                last = stopping;
-                tick(last);
-                if (!stopping) {
-                    LockSupport.parkNanos(Math.min(MAX_TICK_NANOS, settings.intervals(ROUND / 10)));
-                }
-            }
-        }
-    }
-
-    private void tick(boolean last) {
+/** Does the work that is due. The last step of a member writes all its changes. */
+void runOnce(boolean last) {
         try {
             source.buffer.shrink();
             ArchivingMember.Facts facts = member.facts();
             boolean waiting = lag.update();
-            progressNanos = waiting ? progressNanos : System.nanoTime();
+            progressNanos = waiting ? progressNanos : source.clock.nanoTime();
             boolean urgent = last ? waiting : facts.leads() && !led;
             boolean busy = waiting || !problem.isEmpty() || (facts.leads() && isFullDue());
             if (isReady(facts) && (urgent || (!last && hasPassed(roundNanos, busy ? ROUND : IDLE_ROUND)))) {
                 led = facts.leads();
-                roundNanos = System.nanoTime();
+                roundNanos = source.clock.nanoTime();
                 round(facts, last);
                 if (!problem.isEmpty()) {
                     LOG.info("the archive {} answers again", settings.url());
@@ -127,7 +99,7 @@ public final class ArchiveWriter implements AutoCloseable {
                 }
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            progressNanos = System.nanoTime();
+            progressNanos = source.clock.nanoTime();
             if (problem.isEmpty()) {
                 LOG.warn("changes wait for the archive: {}", describe(e));
             }
@@ -146,7 +118,7 @@ public final class ArchiveWriter implements AutoCloseable {
     }
 
     private boolean hasPassed(long sinceNanos, double intervals) {
-        return System.nanoTime() - sinceNanos >= settings.intervals(intervals);
+        return source.clock.nanoTime() - sinceNanos >= settings.intervals(intervals);
     }
 
     private void round(ArchivingMember.Facts facts, boolean last) throws IOException {
@@ -200,11 +172,11 @@ public final class ArchiveWriter implements AutoCloseable {
         if (head != null) {
             source.buffer.release(head.from().index());
             if (!head.equals(before)) {
-                progressNanos = System.nanoTime();
+                progressNanos = source.clock.nanoTime();
                 fulls.checkSoon();
             }
             if (fulls.isDue(head) || hasPassed(fullsListedNanos, IDLE_ROUND)) {
-                fullsListedNanos = System.nanoTime();
+                fullsListedNanos = source.clock.nanoTime();
                 fulls.refresh(head.timeline());
             }
         }
@@ -243,7 +215,7 @@ public final class ArchiveWriter implements AutoCloseable {
         } finally {
             if (!Objects.equals(before, target.head())) {
                 own = target.head();
-                progressNanos = System.nanoTime();
+                progressNanos = source.clock.nanoTime();
                 lag.seen(own);
             }
         }
@@ -258,19 +230,5 @@ public final class ArchiveWriter implements AutoCloseable {
         return failure instanceof ArchiveException
                 ? String.valueOf(failure.getMessage())
                 : FileErrors.explained(failure.toString(), failure);
-    }
-
-    /** Writes the last changes, if the archive accepts them within a few seconds. */
-    @Override
-    public void close() {
-        stopping = true;
-        LockSupport.unpark(thread);
-        try {
-            thread.join(LAST_ROUND_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        fulls.close();
-        thread.interrupt();
     }
 }

@@ -2,11 +2,14 @@ package io.jangada.backup.write;
 
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.DiskRoom;
 import io.jangada.kv.model.Bytes;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -41,13 +44,14 @@ final class ChangeBuffer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeBuffer.class);
     private static final Pattern NAME = Pattern.compile("([0-8]\\d{18})\\.changes");
     private static final long MAX_FILE_BYTES = 4 << 20;
-    private static final int BUFFER_BYTES = 128 << 10;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Deleting many files at once would delay commands. */
     private static final int MAX_DELETIONS = 8;
 
     private final Path folder;
+private final Disk disk;
+private final Clock clock;
     private final long limitBytes;
     private final DiskRoom room;
 
@@ -64,7 +68,7 @@ final class ChangeBuffer implements AutoCloseable {
     /** The changes up to this index are unusable. */
     private long floor;
 
-    private long retryNanos = System.nanoTime();
+    private long retryNanos;
     private boolean drops;
     private boolean closed;
 
@@ -75,21 +79,19 @@ final class ChangeBuffer implements AutoCloseable {
     }
 
     /** Opens the buffer of a store that has applied the entries up to this index. */
-    ChangeBuffer(ArchiveSettings settings, long applied) throws IOException {
-        this.folder = PrivateFiles.createFolders(settings.folder());
+    ChangeBuffer(ArchiveSettings settings, Disk disk, Clock clock, long applied) throws IOException {
+        this.folder = settings.folder(); this.disk = disk; this.clock = clock;
         this.limitBytes = settings.bufferBytes();
         this.room = settings.room();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
-            for (Path file : all) {
-                Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()) {
-                    files.put(Long.parseLong(name.group(1)), Files.size(file));
-                }
-            }
-        }
+        this.retryNanos = clock.nanoTime();
+        for (String file : disk.list()) {
+Matcher name = NAME.matcher(file);
+if (name.matches()) {
+try (DiskFile opened = disk.open(file)) { files.put(Long.parseLong(name.group(1)), opened.size()); }
+}}
         // The node applies later entries again. After the loss of a log, they can be other ones.
         while (!files.isEmpty() && files.lastKey() > applied) {
-            Files.delete(path(files.pollLastEntry().getKey()));
+            disk.delete(nameOf(files.pollLastEntry().getKey()));
         }
         if (!files.isEmpty()) {
             continueNewestFile(applied);
@@ -100,11 +102,11 @@ final class ChangeBuffer implements AutoCloseable {
     }
 
     private void continueNewestFile(long applied) throws IOException {
-        Path file = path(files.lastKey());
+        String file = nameOf(files.lastKey());
         last = files.lastKey();
         lastChange = last;
         boolean reachesApplied = false;
-        try (InputStream in = open(file)) {
+        try (InputStream in = DiskStreams.reading(disk.open(file))) {
             ArchivedChange change = ArchivedChange.read(in);
             for (; change != null && change.index() <= applied; change = ArchivedChange.read(in)) {
                 count(change);
@@ -113,10 +115,9 @@ final class ChangeBuffer implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("the end of {} is incomplete", file, e);
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(fileBytes);
-        }
-        out = new BufferedOutputStream(new FileOutputStream(file.toFile(), true), BUFFER_BYTES);
+        DiskFile newest = disk.open(file);
+out = DiskStreams.writing(newest, fileBytes);
+newest.truncate(fileBytes);
         if (reachesApplied) {
             endBatch(applied);
         }
@@ -153,7 +154,7 @@ final class ChangeBuffer implements AutoCloseable {
                     beginFile();
                     shrink();
                 }
-            } else if (System.nanoTime() - retryNanos >= 0) {
+            } else if (clock.nanoTime() - retryNanos >= 0) {
                 restart(last);
             }
         } catch (IOException e) {
@@ -185,14 +186,14 @@ final class ChangeBuffer implements AutoCloseable {
     }
 
     private void beginFile() throws IOException {
-        out = new BufferedOutputStream(PrivateFiles.replace(path(last)), BUFFER_BYTES);
+        out = DiskStreams.writing(disk.create(nameOf(last)), 0);
         files.put(last, 0L);
         fileBytes = 0;
     }
 
     private void fail(IOException failure) {
         LOG.warn("cannot keep changes for the archive: {}", FileErrors.explained(folder + ": " + failure, failure));
-        retryNanos = System.nanoTime() + RETRY_NANOS;
+        retryNanos = clock.nanoTime() + RETRY_NANOS;
         discard();
     }
 
@@ -241,9 +242,9 @@ final class ChangeBuffer implements AutoCloseable {
     }
 
     private void deleteOldest() {
-        Path file = path(files.pollFirstEntry().getKey());
+        String file = nameOf(files.pollFirstEntry().getKey());
         try {
-            Files.deleteIfExists(file);
+            disk.delete(file);
         } catch (IOException e) {
             LOG.warn("cannot delete {}", file, e);
         }
@@ -270,7 +271,7 @@ final class ChangeBuffer implements AutoCloseable {
         while (position < upTo) {
             long file = fileAfter(position);
             long before = position;
-            try (InputStream in = open(path(file))) {
+            try (InputStream in = open(file, position + 1)) {
                 ArchivedChange change = next(in, file, upTo);
                 for (; change != null && change.index() <= upTo; change = next(in, file, upTo)) {
                     boolean wanted =
@@ -283,8 +284,6 @@ final class ChangeBuffer implements AutoCloseable {
                 if (change != null) {
                     return;
                 }
-            } catch (FileNotFoundException e) {
-                throw lost(file, position + 1, e);
             }
             if (position == before) {
                 throw lost(file, upTo, new EOFException("the file ends too early"));
@@ -310,16 +309,14 @@ final class ChangeBuffer implements AutoCloseable {
 
     private ArchiveException lost(long file, long upTo, IOException cause) {
         forget(upTo);
-        return new ArchiveException("cannot read the changes in " + path(file) + ": " + cause.getMessage(), cause);
+        return new ArchiveException("cannot read the changes in " + folder.resolve(nameOf(file)) + ": " + cause.getMessage(), cause);
     }
 
-    private static InputStream open(Path file) throws IOException {
-        return new BufferedInputStream(new FileInputStream(file.toFile()), BUFFER_BYTES);
-    }
+    private InputStream open(long file, long index) throws IOException {
+try { return DiskStreams.reading(disk.open(nameOf(file))); } catch (IOException e) { throw lost(file, index, e); }
+}
 
-    private Path path(long index) {
-        return folder.resolve(ArchivePoint.namesAt(index) + ".changes");
-    }
+private static String nameOf(long index) { return ArchivePoint.namesAt(index) + ".changes"; }
 
     private void closeFile() {
         try {

@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,16 +42,16 @@ final class FullBackups {
     private final ArchiveSettings settings;
     private final ObjectStore objects;
     private final RecordingStore source;
+private final Executor background;
 
     private volatile @Nullable ArchiveObject newest;
     private volatile @Nullable ArchiveObject unusable;
     private final Problem writeProblem = new Problem();
     private final Problem upkeepProblem = new Problem();
-    private volatile long retryNanos = System.nanoTime();
-    private volatile @Nullable Thread worker;
-    private long checkNanos = System.nanoTime();
+    private volatile long retryNanos;
+    private final AtomicInteger tasks = new AtomicInteger();
+    private long checkNanos;
     private @Nullable ArchiveObject checked;
-    private boolean closed;
 
     /** Writes the segments up to a state, and returns the last one. */
     @FunctionalInterface
@@ -67,10 +69,13 @@ final class FullBackups {
         volatile String text = "";
     }
 
-    FullBackups(ArchiveSettings settings, ObjectStore objects, RecordingStore source) {
+    FullBackups(ArchiveSettings settings, ObjectStore objects, RecordingStore source, Executor background) {
+this.background = background;
         this.settings = settings;
         this.objects = objects;
         this.source = source;
+        this.retryNanos = source.clock.nanoTime();
+        this.checkNanos = source.clock.nanoTime();
     }
 
     @Nullable
@@ -122,95 +127,93 @@ final class FullBackups {
         return full == null
                 || !isBaseOf(head)
                 || full.keys() != settings.keys().tag()
-                || Math.abs(System.currentTimeMillis() - full.to().timeMillis())
+                || Math.abs(source.clock.epochMillis() - full.to().timeMillis())
                         >= settings.fullInterval().toMillis();
     }
 
     boolean canBegin() {
-        return !isBusy() && System.nanoTime() - retryNanos >= 0;
+        return !isBusy() && source.clock.nanoTime() - retryNanos >= 0;
     }
 
     private boolean isBusy() {
-        Thread thread = worker;
-        return thread != null && thread.isAlive();
+        return tasks.get() > 0;
     }
 
-    /** Begins a backup of the current state. It ends at the border of a segment, which the calling thread writes. */
-    void begin(String timeline, Border border) throws IOException {
-        CompletableFuture<ArchiveObject> segment = new CompletableFuture<>();
-        try {
-            segment.complete(border.write(capture(timeline, segment)));
-        } finally {
-            segment.cancel(false);
-        }
-    }
+/** Begins a backup of the current state. It ends at the border of a segment, which the calling thread writes. */
+void begin(String timeline, Border border) throws IOException {
+CompletableFuture<ArchiveObject> segment = new CompletableFuture<>();
+try {
+segment.complete(border.write(capture(timeline, segment)));
+} finally {
+segment.cancel(false);
+}
+}
 
-    private synchronized ArchivePoint capture(String timeline, Future<ArchiveObject> segment) throws IOException {
-        if (closed) {
-            throw new ArchiveException("the server stops");
-        }
-        // The state does not count the entries without commands at its end.
-        long applied = source.lastApplied();
-        BackupState state = source.store.backup();
-        ArchivePoint point = new ArchivePoint(
-                Math.max(applied, state.appliedIndex()), System.currentTimeMillis(), state.revision(), 0);
-        try {
-            start(writeProblem, () -> write(timeline, state, point, segment));
-        } catch (Throwable e) {
-            state.close();
-            throw e;
-        }
-        return point;
-    }
+private ArchivePoint capture(String timeline, CompletableFuture<ArchiveObject> segment) {
+// The state does not count the entries without commands at its end.
+long applied = source.lastApplied();
+BackupState state = source.store.backup();
+ArchivePoint point = new ArchivePoint(
+Math.max(applied, state.appliedIndex()), source.clock.epochMillis(), state.revision(), 0);
+try {
+start(writeProblem, () -> {
+FileChannel file = compress(timeline, state, point);
+segment.whenComplete((border, canceled) -> start(writeProblem, () -> upload(file, point, border)));
+});
+} catch (Throwable e) {
+state.close();
+throw e;
+}
+return point;
+}
 
-    private void write(String timeline, BackupState state, ArchivePoint point, Future<ArchiveObject> segment)
-            throws IOException {
-        ArchiveObject.Kind kind = ArchiveObject.Kind.FULL;
-        FileChannel file;
-        try {
-            file = PrivateFiles.temporary(settings.folder());
-        } catch (Throwable e) {
-            state.close();
-            throw e;
-        }
-        try (file) {
-            try (state;
-                    DataOutputStream out =
-                            ObjectWriter.begin(settings.room().limit(file), settings.keys(), timeline, kind, point)) {
-                out.writeLong(RecordedHashes.ofState(state));
-                state.writeTo(out);
-            }
-            ArchiveObject border = segment.get();
-            ArchivePoint at = border.to().at(point.timeMillis());
-            ArchiveObject full = new ArchiveObject(
-                    timeline, kind, at, at, border.chain(), settings.keys().tag());
-            objects.create(full.path(), ObjectContent.of(file));
-            newest = full;
-            LOG.info("archived a full backup of revision {} with {} bytes", at.revision(), file.size());
-        } catch (InterruptedException | ExecutionException | CancellationException e) {
-            LOG.debug("the full backup is canceled", e);
-        }
-    }
+private FileChannel compress(String timeline, BackupState state, ArchivePoint point) throws IOException {
+try (state) {
+FileChannel file = PrivateFiles.temporary(settings.folder());
+try (DataOutputStream out = ObjectWriter.begin(settings.room().limit(file), settings.keys(), timeline, ArchiveObject.Kind.FULL, point)) {
+out.writeLong(RecordedHashes.ofState(state));
+state.writeTo(out);
+} catch (Throwable e) {
+file.close();
+throw e;
+}
+return file;
+}
+}
+
+private void upload(FileChannel file, ArchivePoint point, @Nullable ArchiveObject border) throws IOException {
+try (file) {
+if (border != null) {
+ArchivePoint at = border.to().at(point.timeMillis());
+ArchiveObject full = new ArchiveObject(border.timeline(), ArchiveObject.Kind.FULL, at, at, border.chain(), settings.keys().tag());
+objects.create(full.path(), ObjectContent.of(file));
+newest = full;
+writeProblem.text = "";
+LOG.info("archived a full backup of revision {} with {} bytes", at.revision(), file.size());
+}
+}
+}
 
     /** After each full backup and from time to time, looks for missing objects, and deletes old ones. */
     void maintain(ArchiveObject head) {
         ArchiveObject full = newest;
-        if (full != null && !isBusy() && (System.nanoTime() - checkNanos >= 0 || !full.equals(checked))) {
+        if (full != null && !isBusy() && (source.clock.nanoTime() - checkNanos >= 0 || !full.equals(checked))) {
             checked = full;
-            checkNanos = System.nanoTime() + settings.intervals(CHECK_INTERVALS);
+            checkNanos = source.clock.nanoTime() + settings.intervals(CHECK_INTERVALS);
             start(upkeepProblem, () -> {
                 if (isBaseOf(head) && full.to().index() <= head.to().index() && !leadsTo(full, head)) {
                     LOG.warn("the archive lacks an object after {}, so it gets a new full backup", full.to());
                     unusable = full;
                 }
-                new Retention(objects, head.timeline()).apply(settings.retention());
+                new Retention(objects, head.timeline()).apply(settings.retention(), source.clock.epochMillis());
+upkeepProblem.text = "";
             });
         }
     }
 
     /** Brings the next check forward. */
     void checkSoon() {
-        checkNanos = System.nanoTime();
+        checkNanos = source.clock.nanoTime();
     }
 
     private boolean leadsTo(ArchiveObject full, ArchiveObject head) throws IOException {
@@ -225,31 +228,19 @@ final class FullBackups {
     }
 
     private void start(Problem problem, Work work) {
-        Thread thread = new Thread(() -> run(problem, work), "jangada-archive-full");
-        thread.setDaemon(true);
-        worker = thread;
-        thread.start();
+        tasks.incrementAndGet();
+try { background.execute(() -> run(problem, work)); } catch (Throwable e) { tasks.decrementAndGet(); throw e; }
     }
 
     private void run(Problem problem, Work work) {
         try {
             work.run();
-            problem.text = "";
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            retryNanos = System.nanoTime() + settings.intervals(RETRY_INTERVALS);
+            retryNanos = source.clock.nanoTime() + settings.intervals(RETRY_INTERVALS);
             if (!Thread.currentThread().isInterrupted()) {
                 problem.text = ArchiveWriter.describe(e);
                 LOG.warn("cannot write a full backup or delete old ones: {}", problem.text);
             }
-        }
-    }
-
-    /** Cancels the work. It releases the store's state soon, although a call of the archive can hang. */
-    synchronized void close() {
-        closed = true;
-        Thread thread = worker;
-        if (thread != null) {
-            thread.interrupt();
-        }
-    }
+} finally { tasks.decrementAndGet(); }
+}
 }

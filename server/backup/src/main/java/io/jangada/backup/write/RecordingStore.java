@@ -3,6 +3,7 @@ package io.jangada.backup.write;
 import io.jangada.api.StateFile;
 import io.jangada.api.StateMachine;
 import io.jangada.api.StateSnapshot;
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
@@ -11,6 +12,8 @@ import io.jangada.kv.model.AuthorizedRequest;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KvRequest;
 import io.jangada.kv.model.KvResponse;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -22,10 +25,16 @@ import java.util.Optional;
 public final class RecordingStore implements StateMachine<KvResponse>, AutoCloseable {
     final KeyValueStore store;
     final ChangeBuffer buffer;
+final Disk disk;
+final Clock clock;
 
     public RecordingStore(KeyValueStore store, ArchiveSettings settings) throws IOException {
-        this.store = store;
-        this.buffer = new ChangeBuffer(settings, store.lastApplied());
+        this(store, settings, RealDisk.open(settings.folder()), Clock.SYSTEM);
+}
+
+RecordingStore(KeyValueStore store, ArchiveSettings settings, Disk disk, Clock clock) throws IOException {
+this.store = store; this.disk = disk; this.clock = clock;
+        this.buffer = new ChangeBuffer(settings, disk, clock, store.lastApplied());
     }
 
     @Override
@@ -35,7 +44,7 @@ public final class RecordingStore implements StateMachine<KvResponse>, AutoClose
             byte[] kept = response instanceof KvResponse.AuthChange
                     ? KvCommands.encode(withoutTokenKey(KvCommands.decode(command)))
                     : command;
-            buffer.append(ArchivedChange.of(index, response.revision(), System.currentTimeMillis(), Bytes.wrap(kept)));
+            buffer.append(ArchivedChange.of(index, response.revision(), clock.epochMillis(), Bytes.wrap(kept)));
         }
         return response;
     }

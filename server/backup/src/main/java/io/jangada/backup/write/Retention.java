@@ -15,9 +15,9 @@ record Retention(ObjectStore objects, String timeline) {
     private static final int NEIGHBORS = 16;
 
     /** Keeps the moments of this time; all of them if it is zero. */
-    void apply(Duration kept) throws IOException {
+    void apply(Duration kept, long now) throws IOException {
         if (!kept.isZero()) {
-            deleteBefore(Instant.now().minus(kept));
+            deleteBefore(Instant.ofEpochMilli(now).minus(kept));
         }
     }
 

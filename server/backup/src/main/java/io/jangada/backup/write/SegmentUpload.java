@@ -59,7 +59,7 @@ final class SegmentUpload {
      * archive is complete.
      */
     ArchiveObject writeIdle(TimelineCursor cursor, long applied) throws IOException {
-        ArchivePoint now = new ArchivePoint(applied, System.currentTimeMillis(), source.store.revision(), 0);
+        ArchivePoint now = new ArchivePoint(applied, source.clock.epochMillis(), source.store.revision(), 0);
         // Without a later change, the time and the revision are those of this entry.
         return source.buffer.lastChange() <= applied ? writeUpTo(cursor, now, true) : requireNonNull(cursor.head());
     }

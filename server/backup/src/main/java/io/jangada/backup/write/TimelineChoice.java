@@ -67,7 +67,7 @@ final class TimelineChoice {
     /** Returns a new timeline. It exists in the archive as soon as it has a segment. */
     TimelineCursor create(ArchivingMember.Facts facts) {
         long secret = secretOf(facts);
-        return cursorOf(new TimelineName(System.currentTimeMillis(), facts.cluster(), originOf(secret)), secret);
+        return cursorOf(new TimelineName(source.clock.epochMillis(), facts.cluster(), originOf(secret)), secret);
     }
 
     private TimelineCursor cursorOf(TimelineName name, long secret) {

@@ -95,7 +95,7 @@ final class ArchiveRig implements AutoCloseable {
         volatile boolean leads;
         volatile boolean hasLeader = true;
         private @Nullable RecordingStore recording;
-        private @Nullable ArchiveWriter writer;
+        private @Nullable ArchiveThreads writer;
 
         RigMember() throws IOException {}
 
@@ -105,7 +105,7 @@ final class ArchiveRig implements AutoCloseable {
             recording = new RecordingStore(store, settings);
             objects.away = false;
             catchUp();
-            writer = ArchiveWriter.start(settings, recording, this, objects);
+            writer = new ArchiveThreads(settings, recording, this, objects);
             return this;
         }
 

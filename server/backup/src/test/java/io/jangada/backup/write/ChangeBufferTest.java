@@ -3,12 +3,14 @@ package io.jangada.backup.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.backup.store.FolderTree;
 import io.jangada.kv.model.Bytes;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -28,8 +30,7 @@ final class ChangeBufferTest {
         ArchiveUrl url = ArchiveUrl.parse("file:/unused");
         return new ChangeBuffer(
                 new ArchiveSettings(
-                        url, ArchiveKeys.NONE, any, any, any, folder.resolve("buffer"), 1 << 20, reserveBytes),
-                applied);
+                        url, ArchiveKeys.NONE, any, any, any, folder.resolve("buffer"), 1 << 20, reserveBytes), RealDisk.open(folder.resolve("buffer")), Clock.SYSTEM, applied);
     }
 
     private static void append(ChangeBuffer buffer, long from, long to) {
