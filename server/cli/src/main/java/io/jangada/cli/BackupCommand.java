@@ -1,6 +1,7 @@
 package io.jangada.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.jangada.api.internal.SafeText;
@@ -12,13 +13,18 @@ import io.jangada.backup.read.KeyHistory;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.cli.backup.ArchiveSession;
 import io.jangada.cli.backup.BackupListCommand;
+import io.jangada.cli.backup.BackupPruneCommand;
 import io.jangada.cli.backup.BackupVerifyCommand;
 import io.jangada.cli.backup.KeyRecovery;
 import io.jangada.cli.backup.MomentOptions;
+import io.jangada.cli.client.AdminClient;
+import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.ClusterClient;
 import io.jangada.cli.output.ProgressLines;
 import io.jangada.cli.output.UsageTable;
+import io.jangada.etcd.admin.FullBackupResponse;
 import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
 import io.jangada.server.command.ExitCode;
@@ -27,11 +33,13 @@ import io.jangada.server.config.ConfigException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.URL;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -44,7 +52,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Reads the archive that servers with --backup-url write.",
+            "Works with the archive that servers with --backup-url write.",
             "%nThe URL is file:/FOLDER or s3://BUCKET/PREFIX. 'jangada snapshot restore URL' creates a new cluster from"
                     + " the archive.%n"
         })
@@ -56,11 +64,41 @@ final class BackupCommand extends CommandGroup {
                 .addSubcommand("list", new BackupListCommand())
                 .addSubcommand("verify", new BackupVerifyCommand())
                 .addSubcommand("history", new History())
-                .addSubcommand("recover", new Recover());
+                .addSubcommand("recover", new Recover())
+                .addSubcommand("now", new Now())
+                .addSubcommand("prune", new BackupPruneCommand());
     }
 
     private static String textOf(Bytes key) {
         return UsageTable.textOf(ByteString.copyFrom(key.array()));
+    }
+
+    /** {@code jangada backup now}. */
+    @Command(name = "now", description = "Lets the leader write a full backup to the archive, and waits for it.")
+    static final class Now extends ClientCommand {
+        private static final long PAUSE_NANOS = 500_000_000;
+
+        @Override
+        public Integer call() {
+            if (isJson()) {
+                throw new ConfigException("This command has no output as JSON. Remove --write-out.");
+            }
+            AdminClient admin = adminClient();
+            FullBackupResponse response = admin.fullBackup(0);
+            while (!response.getDone()) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+                response = admin.fullBackup(response.getTicket());
+                if (!response.getDone() && !response.getArchive().getProblem().isEmpty()) {
+                    throw new ClientException(
+                            ClientException.Kind.FAILED,
+                            "The backup is not complete, and the leader keeps trying: "
+                                    + response.getArchive().getProblem() + ".");
+                }
+            }
+            out().println("The archive has a full backup of "
+                    + Instant.ofEpochMilli(response.getArchive().getNewestFullMillis()) + ".");
+            return ExitCode.OK;
+        }
     }
 
     /** {@code jangada backup history}. */
@@ -190,7 +228,8 @@ final class BackupCommand extends CommandGroup {
                     .setRangeEnd(end)
                     .setCountOnly(true)
                     .build();
-            long clusterId = cluster.range(count).getHeader().getClusterId();
+            ResponseHeader running = cluster.range(count).getHeader();
+            long clusterId = running.getClusterId();
             ProgressLines progress = new ProgressLines(err());
             return session.run(url, (archive, options, folder) -> {
                 ArchiveTimeline timeline = options.select(archive, goal, clusterId, progress);
@@ -198,7 +237,11 @@ final class BackupCommand extends CommandGroup {
                     progress.warn("the timeline " + timeline.name() + " is from another cluster than the running one");
                 }
                 try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, folder, progress)) {
-                    replay.runTo(goal);
+                    // Only the cluster can show that no key has changed after the end of its archive.
+                    boolean isIdle = timeline.endsBefore(goal)
+                            && timeline.name().cluster() == clusterId
+                            && requireNonNull(timeline.end()).revision() == running.getRevision();
+                    replay.runTo(isIdle ? RestoreGoal.LATEST : goal);
                     KeyRecovery recovery = new KeyRecovery(cluster, replay.store());
                     List<KeyRecovery.Difference> writes =
                             show(recovery.compare(begin, end, deletesNew, progress), replay.position());

@@ -5,15 +5,14 @@ import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.write.ArchiveSettings;
 import io.jangada.backup.write.ArchivingMember;
 import io.jangada.backup.write.FirstUse;
-import io.jangada.core.RaftStatus;
-import io.jangada.core.model.Membership;
-import io.jangada.core.model.NodeId;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Alarm;
 import io.jangada.server.cluster.Identity;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,12 +21,12 @@ import java.util.concurrent.TimeoutException;
 record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) implements ArchivingMember {
     private static final long BARRIER_SECONDS = 30;
 
-    /** Checks an archive that this member has not used before. */
+    /** Checks the archive at the first start. A member with data starts whatever state the archive is in. */
     static void check(ServerConfig config) {
         ArchiveSettings settings = config.archive();
         try {
             if (settings != null) {
-                new FirstUse(settings).check();
+                new FirstUse(settings).check(Files.exists(config.dataDir().resolve("raft")));
             }
         } catch (IOException e) {
             throw new StartException("cannot start with this backup-url: " + e.getMessage(), e);
@@ -36,19 +35,16 @@ record ArchiveWork(RaftNode<?> node, KeyValueStore store, Identity identity) imp
 
     @Override
     public Facts facts() {
-        RaftStatus raft = node.status().raft();
-        Membership members = raft.currentMembership();
         // The state of a corrupt member must not become the base of restores.
         boolean corrupt = store.alarms().stream()
                 .anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT
                         && alarm.member() == identity.self().value());
-        return new Facts(
-                identity.cluster().value(),
-                members.identity(),
-                members.infoOf(identity.self()).incarnation(),
-                raft.leads() && !corrupt,
-                !raft.leader().equals(NodeId.NONE),
-                members.members().size() == 1);
+        return Facts.of(identity.cluster().value(), node.status().raft(), !corrupt);
+    }
+
+    @Override
+    public CompletableFuture<?> readBarrier() {
+        return node.readBarrier();
     }
 
     @Override

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.LocalNetwork;
 import io.jangada.api.RaftNode;
-import io.jangada.backup.write.ArchiveStatus;
 import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
@@ -56,7 +55,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -357,15 +355,14 @@ public final class JangadaServer implements AutoCloseable {
                 startArchive(started, identity));
     }
 
-    private @Nullable Supplier<ArchiveStatus> startArchive(NodeFactory.Started started, Identity identity)
-            throws IOException {
+    private @Nullable ArchiveThreads startArchive(NodeFactory.Started started, Identity identity) throws IOException {
         if (config.archive() == null || started.recording() == null) {
             return null;
         }
         ArchiveThreads writer = new ArchiveThreads(
                 config.archive(), started.recording(), new ArchiveWork(started.node(), started.store(), identity));
         opened("archive", writer);
-        return writer::status;
+        return writer;
     }
 
     private Tokens tokens() {

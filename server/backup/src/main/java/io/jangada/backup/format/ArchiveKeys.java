@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
 public final class ArchiveKeys {
     public static final ArchiveKeys NONE = new ArchiveKeys(List.of());
 
+    /** The explicit choice to write plain text, even to an encrypted archive. */
+    public static final ArchiveKeys PLAIN_TEXT = new ArchiveKeys(List.of());
+
     private static final Pattern SECRET = Pattern.compile("AGE-SECRET-KEY-1[0-9A-Z]+");
     private static final int MAX_FILE_BYTES = 1 << 20;
 
@@ -38,6 +41,9 @@ public final class ArchiveKeys {
 
     /** Throws {@link IllegalArgumentException} if a key is invalid. The message does not repeat the key. */
     public static ArchiveKeys ofPublic(List<String> keys) {
+        if (keys.equals(List.of("none"))) {
+            return PLAIN_TEXT;
+        }
         if (keys.stream().anyMatch(key -> key.toUpperCase(Locale.ROOT).contains("SECRET"))) {
             throw new IllegalArgumentException("it is a secret key, which no server should have. Set the public key,"
                     + " which 'age-keygen -y FILE' prints");

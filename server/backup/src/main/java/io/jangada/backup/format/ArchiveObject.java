@@ -6,13 +6,14 @@ import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a full backup, or of a segment with the changes between two points. Names sort by the index of
- * {@code to}.
+ * {@code to}. A segment has the state of each time after that of {@code from}, up to that of {@code to}.
  *
  * @param from equal to {@code to} for a full backup, and for the empty segment that starts a chain
  * @param chain the index at which the uninterrupted series of segments has started
@@ -25,11 +26,13 @@ public record ArchiveObject(String timeline, Kind kind, ArchivePoint from, Archi
     /** The kinds of objects. */
     public enum Kind {
         FULL,
-        CHANGES;
+        CHANGES,
+        /** An empty object which states that the cluster had one state between two times. */
+        IDLE;
 
         /** Returns the folder of these objects in a timeline. */
         public String folder(String timeline) {
-            return timeline + (this == FULL ? "/full/" : "/changes/");
+            return timeline + "/" + name().toLowerCase(Locale.ROOT) + "/";
         }
     }
 
@@ -44,7 +47,9 @@ public record ArchiveObject(String timeline, Kind kind, ArchivePoint from, Archi
             ArchivePoint from = found.group(5) == null ? to : ArchivePoint.of(found, 5);
             int keys = found.group(10) == null ? 0 : HexFormat.fromHexDigits(found.group(10));
             ArchiveObject object = new ArchiveObject(timeline, kind, from, to, Long.parseLong(found.group(9)), keys);
-            boolean ordered = object.isPoint() || (kind == Kind.CHANGES && from.index() < to.index());
+            boolean ordered = object.isPoint()
+                    || (kind == Kind.CHANGES && from.index() < to.index())
+                    || (kind == Kind.IDLE && from.link().equals(to.link()));
             return ordered && object.name().equals(name) ? object : null;
         } catch (NumberFormatException | DateTimeException e) {
             return null;

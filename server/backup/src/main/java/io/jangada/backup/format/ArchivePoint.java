@@ -15,6 +15,9 @@ import java.util.regex.Matcher;
  * @param id depends on the changes before this position, so it differs between copies of a cluster
  */
 public record ArchivePoint(long index, long timeMillis, long revision, long id) {
+    /** The accuracy of times. It allows for different clocks, and for the delay before a member applies a change. */
+    public static final long TOLERANCE_MILLIS = 2_000;
+
     static final String PATTERN = "(\\d{19})-(\\d{8}T\\d{6}\\.\\d{3}Z)-r(\\d{1,19})-([0-9a-f]{16})";
 
     private static final DateTimeFormatter TIME =
@@ -31,7 +34,8 @@ public record ArchivePoint(long index, long timeMillis, long revision, long id) 
 
     /** Returns the text with which the names of all objects that end at this index start. */
     public static String namesAt(long index) {
-        return String.format(Locale.ROOT, "%019d", index);
+        String digits = Long.toString(index);
+        return "0".repeat(19 - digits.length()) + digits;
     }
 
     /** Returns this position as a part of a name. */

@@ -55,6 +55,10 @@ public record ArchivedChange(long index, long revision, long timeMillis, Bytes c
         out.write(command.array());
     }
 
+    public ArchivedChange at(long millis) {
+        return new ArchivedChange(index, revision, millis, command, checksum);
+    }
+
     private int check() {
         return checksum ^ Long.hashCode(timeMillis);
     }

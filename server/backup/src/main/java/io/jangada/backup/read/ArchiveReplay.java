@@ -52,6 +52,9 @@ public final class ArchiveReplay implements AutoCloseable {
     private ArchivePoint position = new ArchivePoint(0, 0, 0, 0);
     private long batchBytes;
 
+    /** Whether the position omits entries without changes, so that all times of one state give one index. */
+    private boolean endsAtChange;
+
     /** Creates the store in a new subfolder, which {@link #close} deletes. */
     public ArchiveReplay(BackupArchive archive, ArchiveTimeline timeline, Path parent, ReplayReport report)
             throws IOException {
@@ -69,10 +72,14 @@ public final class ArchiveReplay implements AutoCloseable {
         store.responses().enable();
     }
 
-/** Creates the store in memory. */
-public ArchiveReplay(BackupArchive archive, ArchiveTimeline timeline, ReplayReport report) {
-this.archive = archive; this.timeline = timeline; this.report = report; this.folder = null; this.store = KeyValueStore.inMemory();
-}
+    /** Creates the store in memory. */
+    public ArchiveReplay(BackupArchive archive, ArchiveTimeline timeline, ReplayReport report) {
+        this.archive = archive;
+        this.timeline = timeline;
+        this.report = report;
+        this.folder = null;
+        this.store = KeyValueStore.inMemory();
+    }
 
     public KeyValueStore store() {
         return store;
@@ -89,11 +96,19 @@ this.archive = archive; this.timeline = timeline; this.report = report; this.fol
      */
     public void runTo(RestoreGoal goal) throws IOException {
         ArchiveSpan span = timeline.spanOf(goal);
-        Iterator<ArchiveObject> bases = span.basesOf(goal).iterator();
+        // Times need not grow, so they count only inside the segment that has the goal.
+        ArchiveObject period = goal.hasTime() ? timeline.periodOf(goal) : null;
+        RestoreGoal border =
+                period == null ? goal : RestoreGoal.ofIndex(period.from().index());
+        Iterator<ArchiveObject> bases = span.basesOf(border).iterator();
         while (!tryLoad(bases.next(), bases.hasNext(), span)) {
             report.warn("starting from an earlier full backup");
         }
-        apply(span.segmentsAfter(position), goal, Observer.NONE);
+        endsAtChange = period != null;
+        apply(span.segmentsAfter(position), border, Observer.NONE);
+        if (period != null && period.kind() == ArchiveObject.Kind.CHANGES) {
+            apply(List.of(period), goal, Observer.NONE);
+        }
     }
 
     private boolean tryLoad(ArchiveObject full, boolean hasAlternative, ArchiveSpan span) throws IOException {
@@ -109,7 +124,7 @@ this.archive = archive; this.timeline = timeline; this.report = report; this.fol
             throw new ArchiveException(e.getMessage() + ". "
                     + (earlier < 0
                             ? "There is no earlier full backup"
-                            : ArchiveTimeline.latestRestorable(
+                            : timeline.latestRestorable(
                                     timeline.spans().get(earlier).last())));
         }
     }
@@ -146,7 +161,7 @@ this.archive = archive; this.timeline = timeline; this.report = report; this.fol
                     return;
                 }
             } catch (DamagedObjectException e) {
-                throw new ArchiveException(e.getMessage() + ". " + ArchiveTimeline.latestRestorable(before));
+                throw new ArchiveException(e.getMessage() + ". " + timeline.latestRestorable(before));
             }
         }
     }
@@ -157,12 +172,12 @@ this.archive = archive; this.timeline = timeline; this.report = report; this.fol
             ArchivedChange change = next(segment, data);
             while (change.timeMillis() <= goal.timeMillis() && position.revision() < goal.revision()) {
                 if (change.index() > goal.index()) {
-                    // The goal is the end of another writer's segment.
+                    // The goal can be an entry that is not a change.
                     position = new ArchivePoint(goal.index(), position.timeMillis(), position.revision(), 0);
                     break;
                 }
                 if (change.command().isEmpty()) {
-                    position = segment.to();
+                    position = endsAtChange ? position : segment.to();
                     endBatch(observer);
                     if (comparesHash) {
                         compareSample(segment, data);
@@ -170,11 +185,24 @@ this.archive = archive; this.timeline = timeline; this.report = report; this.fol
                     return true;
                 }
                 applyChange(segment, change, observer);
-                change = next(segment, data);
+                change = following(change, segment, data, goal);
+            }
+            while (goal.hasTime() && !change.command().isEmpty()) {
+                change = following(change, segment, data, goal);
             }
             endBatch(observer);
             return false;
         });
+    }
+
+    /** In a segment of release 0.4.0, the time can go back. */
+    private static ArchivedChange following(
+            ArchivedChange before, ArchiveObject segment, InputStream data, RestoreGoal goal) throws IOException {
+        ArchivedChange change = next(segment, data);
+        if (goal.hasTime() && change.timeMillis() < before.timeMillis() - ArchivePoint.TOLERANCE_MILLIS) {
+            throw ArchiveTimeline.wrongClock(goal, List.of(segment));
+        }
+        return change;
     }
 
     private static ArchivedChange next(ArchiveObject segment, InputStream data) throws IOException {
@@ -227,7 +255,10 @@ this.archive = archive; this.timeline = timeline; this.report = report; this.fol
     public void close() throws IOException {
         try {
             store.close();
-        } finally { if (folder != null) { FolderTree.delete(folder); }
+        } finally {
+            if (folder != null) {
+                FolderTree.delete(folder);
+            }
         }
     }
 }

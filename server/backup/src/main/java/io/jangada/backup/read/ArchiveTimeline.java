@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.internal.SafeText;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ParentLink;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectStore;
@@ -17,16 +18,29 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One history of one cluster, as the names of its objects describe it. */
 public final class ArchiveTimeline {
+    private static final Comparator<ArchivePoint> ORDER =
+            Comparator.comparingLong(ArchivePoint::index).thenComparingLong(ArchivePoint::timeMillis);
+
     private final TimelineName name;
     private final List<ArchiveSpan> spans = new ArrayList<>();
     private final List<String> damage = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final Map<ArchiveObject, Long> sizes = new HashMap<>();
+
+    private final List<ParentLink> parents = new ArrayList<>();
+    private final List<ArchiveObject> marks = new ArrayList<>();
+    private boolean recordsParents;
+
+    /** The oldest point in any name; null if the timeline is empty. */
+    private @Nullable ArchivePoint start;
 
     /** The newest point in any name; null if the timeline is empty. */
     private @Nullable ArchivePoint end;
@@ -37,9 +51,15 @@ public final class ArchiveTimeline {
 
     static ArchiveTimeline read(ObjectStore objects, TimelineName name) throws IOException {
         ArchiveTimeline timeline = new ArchiveTimeline(name);
-        // A full backup is written after the segment that ends at it, so this order sees both.
+        // A mark or a full backup is written after the segment that ends at it, so this order sees both.
+        timeline.marks.addAll(timeline.list(objects, ArchiveObject.Kind.IDLE));
         List<ArchiveObject> fulls = timeline.list(objects, ArchiveObject.Kind.FULL);
         timeline.connect(fulls, timeline.list(objects, ArchiveObject.Kind.CHANGES));
+        objects.list(ParentLink.folder(name.toString()), "", (file, bytes) -> {
+            timeline.recordsParents |= file.equals(ParentLink.MARKER);
+            Optional.ofNullable(ParentLink.parse(file)).ifPresent(timeline.parents::add);
+            return true;
+        });
         return timeline;
     }
 
@@ -53,7 +73,8 @@ public final class ArchiveTimeline {
             } else {
                 all.add(object);
                 sizes.put(object, bytes);
-                end = end == null || object.to().index() >= end.index() ? object.to() : end;
+                start = start == null || object.from().index() < start.index() ? object.from() : start;
+                end = end == null || ORDER.compare(object.to(), end) > 0 ? object.to() : end;
             }
             return true;
         });
@@ -145,6 +166,21 @@ public final class ArchiveTimeline {
         return notes;
     }
 
+    /** Deletes the objects that servers have written. After an interruption, the timeline still has its end. */
+    public void delete(ObjectStore objects, ReplayReport report) throws IOException {
+        List<String> paths = new ArrayList<>();
+        sizes.keySet().stream()
+                .sorted(Comparator.comparing(ArchiveObject::to, ORDER))
+                .forEach(object -> paths.add(object.path()));
+        String links = ParentLink.folder(name.toString());
+        parents.forEach(link -> paths.add(links + link.name()));
+        paths.add(links + ParentLink.MARKER);
+        for (int i = 0; i < paths.size(); i++) {
+            report.progress("Deleting the timeline " + name, i, paths.size());
+            objects.delete(paths.get(i));
+        }
+    }
+
     long bytesOf(ArchiveObject object) {
         return sizes.getOrDefault(object, 0L);
     }
@@ -165,50 +201,186 @@ public final class ArchiveTimeline {
         return end;
     }
 
+    public List<ParentLink> parents() {
+        return parents;
+    }
+
+    /** Returns the link for a cluster that is restored to this point. It names the end only if nothing is omitted. */
+    public ParentLink linkTo(ArchivePoint point) {
+        return new ParentLink(name.toString(), requireNonNull(end).index() == point.index() ? end : point);
+    }
+
+    /** Returns whether the history of this timeline includes all of another one. */
+    boolean continues(ArchiveTimeline other) {
+        ArchivePoint last = other.end;
+        if (last == null || start == null || requireNonNull(end).index() < last.index()) {
+            return false;
+        }
+        boolean sameCluster = name.cluster() == other.name.cluster();
+        if (!recordsParents
+                && !other.recordsParents
+                && sameCluster
+                && name.origin() == other.name.origin()
+                && name.createdMillis() > last.timeMillis()
+                && start.index() >= last.index()
+                && start.revision() >= last.revision()) {
+            // Release 0.4.0 has no links.
+            return true;
+        }
+        // A cluster that has outlived its restore has a later time at its end, even if it is idle.
+        return parents.stream()
+                .anyMatch(link -> link.parent().equals(other.name.toString())
+                        && (sameCluster
+                                ? link.point().link().equals(last.link())
+                                : link.point().equals(last)));
+    }
+
+    /** Returns whether the cluster of this timeline can have had this moment. It can have outlived the end. */
+    boolean mayHave(RestoreGoal goal) {
+        return start != null
+                && (goal.hasTime()
+                        ? name.createdMillis() <= goal.timeMillis() || has(goal)
+                        : !goal.isBefore(start) && goal.isReachedAt(requireNonNull(end)));
+    }
+
+    boolean has(RestoreGoal goal) {
+        return goal.hasTime()
+                ? !periodsWith(goal.timeMillis()).isEmpty()
+                : spans.stream().anyMatch(span -> !goal.isBefore(span.first()) && goal.isReachedAt(span.last()));
+    }
+
+    /** Returns whether the goal is a time after all those of this timeline. */
+    public boolean endsBefore(RestoreGoal goal) {
+        return goal.hasTime()
+                && isComplete()
+                && sizes.keySet().stream().allMatch(object -> object.to().timeMillis() < goal.timeMillis());
+    }
+
+    boolean lacksIdleTimes() {
+        return !recordsParents && marks.isEmpty();
+    }
+
+    /** Returns the last point of a span, with the latest time at which the cluster is known to have had it. */
+    public ArchivePoint endOf(ArchiveSpan span) {
+        return Stream.concat(Stream.of(span.last()), marksOf(span).map(ArchiveObject::to))
+                .max(ORDER)
+                .orElseThrow();
+    }
+
+    private Stream<ArchiveObject> marksOf(ArchiveSpan span) {
+        return marks.stream().filter(mark -> mark.to().link().equals(span.last().link()));
+    }
+
+    private Stream<ArchiveObject> periods() {
+        return spans.stream().flatMap(span -> Stream.concat(span.segments().stream(), marksOf(span)));
+    }
+
+    /** Returns the objects that have the state of a time. */
+    private List<ArchiveObject> periodsWith(long millis) {
+        List<ArchiveObject> found = periods()
+                .filter(each ->
+                        each.from().timeMillis() < millis && millis <= each.to().timeMillis())
+                .toList();
+        return found.isEmpty()
+                ? spans.stream()
+                        .flatMap(span -> span.fulls().stream())
+                        .filter(full -> full.to().timeMillis() == millis)
+                        .limit(1)
+                        .toList()
+                : found;
+    }
+
+    /** Returns the object with the state of a time that {@link #has} accepts, unless others contradict its times. */
+    ArchiveObject periodOf(RestoreGoal goal) throws ArchiveException {
+        List<ArchiveObject> found = periodsWith(goal.timeMillis());
+        ArchiveObject first = found.get(0);
+        long from = first.from().timeMillis() + ArchivePoint.TOLERANCE_MILLIS;
+        long to = first.to().timeMillis() - ArchivePoint.TOLERANCE_MILLIS;
+        Stream<ArchiveObject> inside = periods()
+                .filter(each -> each.from().timeMillis() != each.to().timeMillis()
+                        && each.to().timeMillis() > from
+                        && each.to().timeMillis() < to);
+        if (Stream.concat(found.stream(), inside)
+                .anyMatch(each -> each.to().index() != first.to().index() || each.kind() != first.kind())) {
+            throw wrongClock(goal, found);
+        }
+        return first;
+    }
+
+    static ArchiveException wrongClock(RestoreGoal goal, List<ArchiveObject> periods) {
+        return new ArchiveException("cannot restore " + goal + ": the times in the archive contradict each other,"
+                + " because a clock was wrong. That time can be "
+                + periods.stream()
+                        .limit(10)
+                        .map(each -> "between " + each.from() + " and " + each.to())
+                        .collect(Collectors.joining(", or "))
+                + ". Use --revision; 'jangada backup history' shows the changes");
+    }
+
     /**
-     * Returns the span with this moment. A time after the end of the timeline is in its last span.
+     * Returns the span with this moment.
      *
      * @throws ArchiveException if there is none; the message names the nearest moments
      */
     public ArchiveSpan spanOf(RestoreGoal goal) throws ArchiveException {
-        ArchiveSpan before = null;
-        ArchiveSpan after = null;
+        if (goal.hasTime() && has(goal)) {
+            return spanOf(RestoreGoal.ofIndex(periodOf(goal).to().index()));
+        }
+        if (goal.equals(RestoreGoal.LATEST) && isComplete()) {
+            return spans.get(spans.size() - 1);
+        }
         for (ArchiveSpan span : spans) {
-            ArchivePoint first = span.first();
-            if (first.index() > goal.index()
-                    || first.revision() > goal.revision()
-                    || first.timeMillis() > goal.timeMillis()) {
-                after = span;
-                break;
-            }
-            before = span;
-            if (goal.hasRevision() && goal.revision() <= span.last().revision()) {
+            if (!goal.hasTime() && !goal.isBefore(span.first()) && goal.isReachedAt(span.last())) {
                 return span;
             }
         }
-        boolean endsThere = after == null && isComplete();
-        if (before != null && !goal.hasRevision() && (endsThere || goal.isReachedAt(before.last()))) {
-            return before;
+        throw new ArchiveException(whyNot(goal));
+    }
+
+    String whyNot(RestoreGoal goal) {
+        List<ArchivePoint> points = spans.stream()
+                .flatMap(span -> Stream.concat(span.objects().map(ArchiveObject::to), Stream.of(endOf(span))))
+                .sorted(ORDER)
+                .toList();
+        int count = points.size();
+        while (count > 0 && goal.isBefore(points.get(count - 1))) {
+            count--;
         }
+        ArchivePoint before = count == 0 ? null : points.get(count - 1);
+        ArchivePoint after = count == points.size() ? null : points.get(count);
         List<String> sentences = new ArrayList<>(List.of("cannot restore " + goal + " from the timeline " + name));
         damage.forEach(problem -> sentences.add("In it, " + problem));
-        if (damage.isEmpty() && before != null && !endsThere) {
-            sentences.add(after == null ? "After a gap, it has no full backup yet" : "That moment is in a gap");
+        if (damage.isEmpty() && before != null) {
+            sentences.add(
+                    after != null
+                            ? "That moment is in a gap"
+                                    + (goal.hasTime() ? ", or the times of the changes near it are unknown" : "")
+                            : isComplete()
+                                    ? "The timeline ends before that moment, and can lack later changes. If its cluster runs,"
+                                            + " check 'jangada status', and repeat the command after backup-interval"
+                                    : "After a gap, it has no full backup yet");
         }
         if (before == null && after == null) {
             sentences.add("It has no full backup yet. Check 'jangada status'");
         }
         if (before != null) {
-            sentences.add(latestRestorable(before.last()));
+            sentences.add(latestRestorable(before));
         }
         if (after != null) {
-            sentences.add("The next one that can be restored is " + after.first());
+            sentences.add("The next one that can be restored is " + after);
         }
-        throw new ArchiveException(String.join(". ", sentences));
+        return String.join(". ", sentences);
     }
 
-    static String latestRestorable(ArchivePoint point) {
-        return "The latest moment before it that can be restored is revision " + point.revision() + ": use --time "
-                + point.time();
+    String latestRestorable(ArchivePoint point) {
+        RestoreGoal time = RestoreGoal.ofTime(point.time());
+        boolean selects;
+        try {
+            selects = has(time) && periodOf(time).to().equals(point);
+        } catch (ArchiveException e) {
+            selects = false;
+        }
+        return "The latest moment before it that can be restored is revision " + point.revision() + ": use "
+                + (selects ? "--time " + point.time() : "--index " + point.index());
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.backup.read;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ObjectReader;
@@ -12,8 +14,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -23,24 +28,29 @@ public final class BackupArchive implements AutoCloseable {
     private final ObjectReader reader;
     private final List<ArchiveTimeline> timelines;
 
+    /** Each timeline with all those that it continues, and itself. */
+    private final Map<ArchiveTimeline, Set<ArchiveTimeline>> histories = new HashMap<>();
+
     private BackupArchive(ArchiveUrl url, ObjectReader reader, List<ArchiveTimeline> timelines) {
         this.url = url;
         this.reader = reader;
         this.timelines = timelines;
+        timelines.forEach(timeline -> histories.put(timeline, addHistory(timeline, new HashSet<>())));
     }
 
     /** Lists the archive. Throws {@link ArchiveException} if there is none at this URL. */
     public static BackupArchive open(ArchiveUrl url, ArchiveKeys keys) throws IOException {
         return open(url, url.open(DiskRoom.ANY), keys);
-}
+    }
 
-/** Lists the archive in this store, which it closes. */
-public static BackupArchive open(ArchiveUrl url, ObjectStore objects, ArchiveKeys keys) throws IOException {
+    /** Lists the archive in this store, which it closes. */
+    public static BackupArchive open(ArchiveUrl url, ObjectStore objects, ArchiveKeys keys) throws IOException {
         try {
             List<ArchiveTimeline> timelines = new ArrayList<>();
             for (TimelineName name : TimelineName.list(objects)) {
                 timelines.add(ArchiveTimeline.read(objects, name));
             }
+            timelines.removeIf(timeline -> timeline.end() == null);
             if (timelines.isEmpty()) {
                 throw new ArchiveException("there are no backups at " + url + ". Name the backup-url of the servers");
             }
@@ -76,50 +86,59 @@ public static BackupArchive open(ArchiveUrl url, ObjectStore objects, ArchiveKey
     }
 
     /**
-     * Returns the timeline with this moment. It never chooses between two clusters, because the newer one can be a
-     * trial, or empty by mistake.
+     * Returns the timeline with this moment. It never chooses between two histories, because the newer one can be a
+     * trial, an old disk image, or empty by mistake.
      *
      * @param cluster the id of the cluster to prefer; 0 for none
-     * @throws ArchiveException if the choice is not clear, or the moment is between two timelines of a cluster
+     * @throws ArchiveException if the choice is not clear; the message shows the choices
      */
     public ArchiveTimeline timelineOf(RestoreGoal goal, long cluster) throws ArchiveException {
-        List<ArchiveTimeline> usable =
-                where(timelines, timeline -> !timeline.spans().isEmpty());
-        List<ArchiveTimeline> started = where(
-                where(usable, timeline -> hasStarted(timeline, goal)),
+        List<ArchiveTimeline> possible = where(
+                where(timelines, timeline -> timeline.mayHave(goal)),
                 timeline -> timeline.name().cluster() == cluster);
-        List<ArchiveTimeline> found = goal.hasRevision()
-                ? where(started, timeline -> endOf(timeline).revision() >= goal.revision())
-                : where(started, timeline -> started.stream().noneMatch(other -> follows(other, timeline)));
-        if (found.size() > 1) {
-            throw ambiguous(url + " has several timelines, and " + goal + " does not select one", found);
+        List<ArchiveTimeline> ends = ends(possible);
+        if (histories.values().stream().noneMatch(history -> history.containsAll(possible))) {
+            throw ambiguous(url + " has several histories, and " + goal + " does not select one", ends);
         }
-        ArchiveTimeline only = found.get(0);
-        if (!goal.hasRevision() && goal.timeMillis() > endOf(only).timeMillis() && isContinued(only)) {
-            throw new ArchiveException("cannot restore " + goal + ": the archive has a gap after the timeline "
-                    + only.name() + ". " + ArchiveTimeline.latestRestorable(endOf(only)));
+        List<ArchiveTimeline> found =
+                possible.stream().filter(timeline -> timeline.has(goal)).toList();
+        if (!found.isEmpty()) {
+            return found.get(0);
         }
-        return only;
+        ArchiveTimeline last = where(ends, ArchiveTimeline::isComplete).get(0);
+        if (timelines.size() == 1
+                || (goal.equals(RestoreGoal.LATEST)
+                        ? last.isComplete()
+                        : last.endsBefore(goal) && !isContinued(last))) {
+            return last;
+        }
+        throw ambiguous(last.whyNot(goal), timelines);
     }
 
-    /** Returns the timeline with the newest moment. */
+    /** Returns the timeline with the newest moment among those that no other one continues. */
     public ArchiveTimeline newest() {
         return Collections.max(
-                timelines, Comparator.comparingLong(each -> endOf(each).timeMillis()));
+                ends(timelines), Comparator.comparingLong(each -> endOf(each).timeMillis()));
     }
 
-    /** Returns whether the cluster of this timeline has left it for another one. */
+    /** Returns whether another timeline continues this one. */
     public boolean isContinued(ArchiveTimeline timeline) {
-        return timelines.stream().anyMatch(other -> follows(other, timeline));
+        return !ends(timelines).contains(timeline);
     }
 
-    private static boolean follows(ArchiveTimeline later, ArchiveTimeline earlier) {
-        TimelineName name = later.name();
-        return name.cluster() == earlier.name().cluster()
-                && name.origin() == earlier.name().origin()
-                && name.createdMillis()
-                        > Math.max(
-                                earlier.name().createdMillis(), endOf(earlier).timeMillis());
+    private List<ArchiveTimeline> ends(List<ArchiveTimeline> all) {
+        return where(all, one -> all.stream().noneMatch(other -> includes(other, one) && !includes(one, other)));
+    }
+
+    private boolean includes(ArchiveTimeline later, ArchiveTimeline earlier) {
+        return requireNonNull(histories.get(later)).contains(earlier);
+    }
+
+    private Set<ArchiveTimeline> addHistory(ArchiveTimeline timeline, Set<ArchiveTimeline> history) {
+        if (history.add(timeline)) {
+            timelines.stream().filter(timeline::continues).forEach(parent -> addHistory(parent, history));
+        }
+        return history;
     }
 
     /** Returns the timelines that pass the test, or all if none does. */
@@ -127,18 +146,15 @@ public static BackupArchive open(ArchiveUrl url, ObjectStore objects, ArchiveKey
         return all.stream().anyMatch(test) ? all.stream().filter(test).toList() : all;
     }
 
-    private static boolean hasStarted(ArchiveTimeline timeline, RestoreGoal goal) {
-        return timeline.name().createdMillis() <= goal.timeMillis()
-                && timeline.spans().stream().anyMatch(span -> span.first().revision() <= goal.revision());
-    }
-
     private static ArchivePoint endOf(ArchiveTimeline timeline) {
-        return Objects.requireNonNullElse(timeline.end(), new ArchivePoint(0, 0, 0, 0));
+        return requireNonNull(timeline.end());
     }
 
     private static ArchiveException ambiguous(String problem, List<ArchiveTimeline> candidates) {
         return new ArchiveException(problem + ". See 'jangada backup list', and use --timeline with one of: "
-                + candidates.stream().map(each -> each.name().toString()).collect(Collectors.joining(", ")));
+                + candidates.stream()
+                        .map(each -> each.name() + " up to " + each.end() + (each.isComplete() ? "" : ", incomplete"))
+                        .collect(Collectors.joining("; ")));
     }
 
     /** Returns the highest revision that a client of any of these clusters is known to have seen. */

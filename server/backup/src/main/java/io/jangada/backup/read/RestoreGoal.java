@@ -3,7 +3,7 @@ package io.jangada.backup.read;
 import io.jangada.backup.format.ArchivePoint;
 import java.time.Instant;
 
-/** The moment to restore. A replay ends at the first of its three limits. */
+/** The moment to restore. At most one of its three limits is set. */
 public record RestoreGoal(long index, long revision, long timeMillis) {
     private static final long NONE = Long.MAX_VALUE;
 
@@ -27,9 +27,14 @@ public record RestoreGoal(long index, long revision, long timeMillis) {
         return timeMillis != NONE;
     }
 
-    /** Returns this goal, which later changes do not move. */
-    RestoreGoal upTo(long lastIndex) {
-        return new RestoreGoal(Math.min(index, lastIndex), revision, timeMillis);
+    /** Returns the moment with all log entries up to this one. */
+    public static RestoreGoal ofIndex(long index) {
+        return new RestoreGoal(index, NONE, NONE);
+    }
+
+    /** Returns whether the moment is before this point. */
+    boolean isBefore(ArchivePoint point) {
+        return point.index() > index || point.revision() > revision || point.timeMillis() > timeMillis;
     }
 
     /** Returns whether a replay at this border of a segment needs no further one. */
@@ -41,6 +46,8 @@ public record RestoreGoal(long index, long revision, long timeMillis) {
     public String toString() {
         return hasRevision()
                 ? "revision " + revision
-                : hasTime() ? Instant.ofEpochMilli(timeMillis).toString() : "the latest moment";
+                : hasTime()
+                        ? Instant.ofEpochMilli(timeMillis).toString()
+                        : index != NONE ? "index " + index : "the latest moment";
     }
 }

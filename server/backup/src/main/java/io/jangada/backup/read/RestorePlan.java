@@ -10,12 +10,13 @@ import io.jangada.backup.store.ArchiveException;
 public record RestorePlan(ArchiveTimeline timeline, RestoreGoal goal, long bump) {
     private static final long BUMP_STEP = 1_000_000_000;
 
-    /** Returns the plan for a moment. Later changes in the archive do not move its goal. */
-    public static RestorePlan of(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal)
+    /** Returns the plan for a moment. Release 0.4.0 has not recorded idle times, so its end stands for later ones. */
+    public static RestorePlan of(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal asked)
             throws ArchiveException {
+        RestoreGoal goal = timeline.lacksIdleTimes() && timeline.endsBefore(asked) ? RestoreGoal.LATEST : asked;
         ArchiveSpan span = timeline.spanOf(goal);
         long lost = archive.highestRevision() - span.first().revision();
         long steps = (lost + BUMP_STEP / 2) / BUMP_STEP + 1;
-        return new RestorePlan(timeline, goal.upTo(span.last().index()), steps * BUMP_STEP);
+        return new RestorePlan(timeline, goal, steps * BUMP_STEP);
     }
 }

@@ -8,6 +8,8 @@ import java.nio.channels.FileChannel;
 
 /** The bytes of a new object, which a store may read in parts and more than once. */
 public record ObjectContent(long bytes, Ranges ranges) {
+    public static final ObjectContent EMPTY = of(new byte[0]);
+
     /** Opens a part of the content. */
     @FunctionalInterface
     public interface Ranges {

@@ -25,12 +25,12 @@ final class ArchiveLag {
     private volatile long archived;
 
     /** Each change that cannot be restored was applied at this time or later. */
-    private volatile long safeMillis;
+    private volatile long safeNanos;
 
     ArchiveLag(ArchiveSettings settings, RecordingStore source, FullBackups fulls) {
         this.settings = settings;
         this.source = source;
-        this.safeMillis = source.clock.epochMillis();
+        this.safeNanos = source.clock.nanoTime();
         this.fulls = fulls;
     }
 
@@ -39,13 +39,13 @@ final class ArchiveLag {
         return head;
     }
 
+    void countGap() {
+        gaps.incrementAndGet();
+    }
+
     /** Records the newest segment. */
     void seen(@Nullable ArchiveObject newest) {
-        ArchiveObject before = head;
-        if (!Objects.equals(before, newest)) {
-            if (before != null && newest != null && before.chain() != newest.chain()) {
-                gaps.incrementAndGet();
-            }
+        if (!Objects.equals(head, newest)) {
             archived = newest == null ? 0 : newest.to().index();
             head = newest;
         }
@@ -63,24 +63,25 @@ final class ArchiveLag {
 
     /** Returns whether a change cannot be restored yet. */
     boolean update() {
-        long now = source.clock.epochMillis();
+        long now = source.clock.nanoTime();
 
         boolean waiting = hasChanges() || !hasBase();
         if (!waiting) {
-            safeMillis = now;
+            safeNanos = now;
         }
         return waiting;
     }
 
     /** Finds the oldest waiting change. The buffer must cover the end of the archive. */
     void measure(SegmentUpload segments, long applied) throws IOException {
-        long now = source.clock.epochMillis();
+        long now = source.clock.nanoTime();
         ArchivedChange first = segments.firstChange(archived, applied);
         if (first == null) {
             archived = Math.max(archived, applied);
         }
-        if (hasBase()) {
-            safeMillis = first == null ? now : first.timeMillis();
+        long ageMillis = first == null ? 0 : source.clock.epochMillis() - first.timeMillis();
+        if (hasBase() && ageMillis >= 0) {
+            safeNanos = now - (ageMillis + 1) * 1_000_000;
         }
     }
 
@@ -91,9 +92,9 @@ final class ArchiveLag {
                 newest == null ? 0 : newest.to().revision(),
                 newest == null ? 0 : newest.to().timeMillis(),
                 full == null ? 0 : full.to().timeMillis(),
-                hasChanges() || !hasBase() ? Math.max(1, source.clock.epochMillis() - safeMillis) : 0,
+                hasChanges() || !hasBase() ? 1 + Math.max(0, source.clock.nanoTime() - safeNanos) / 1_000_000 : 0,
                 settings.interval().toMillis(),
-                gaps.get(),
+                gaps.get() + fulls.losses() + source.buffer.times.jumps(),
                 problem.isEmpty() && full != null && isOverdue(full)
                         ? "the newest full backup is overdue. Check that the leader has backup-url, and see its log"
                         : problem);

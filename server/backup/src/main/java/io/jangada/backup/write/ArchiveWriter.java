@@ -3,14 +3,14 @@ package io.jangada.backup.write;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.internal.FileErrors;
+import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ final class ArchiveWriter {
     private final ObjectStore objects;
     private final TimelineChoice timelines;
     private final SegmentUpload segments;
-    private final FullBackups fulls;
+    final FullBackups fulls;
     private final ArchiveLag lag;
     private final long startNanos;
 
@@ -52,7 +52,7 @@ final class ArchiveWriter {
     private @Nullable ArchiveObject own;
 
     private long roundNanos;
-    private long fullsListedNanos;
+    private long surveyNanos;
 
     /** The last time at which the archive had progress, nothing to do, or a failure that all members may have had. */
     private long progressNanos;
@@ -60,19 +60,24 @@ final class ArchiveWriter {
     private boolean led;
 
     /** Creates a writer without threads: the caller runs its steps, and the executor its long tasks. */
-ArchiveWriter(ArchiveSettings settings, RecordingStore source, ArchivingMember member, ObjectStore objects, Executor background) {
+    ArchiveWriter(
+            ArchiveSettings settings,
+            RecordingStore source,
+            ArchivingMember member,
+            ObjectStore objects,
+            Executor background) {
         this.settings = settings;
         this.source = source;
         this.startNanos = source.clock.nanoTime();
         this.progressNanos = source.clock.nanoTime();
         this.member = member;
         this.objects = objects;
-        this.timelines = new TimelineChoice(objects, source, member);
+        this.timelines = new TimelineChoice(objects, source, member, settings.url());
         this.segments = new SegmentUpload(settings, objects, source);
         this.fulls = new FullBackups(settings, objects, source, background);
         this.lag = new ArchiveLag(settings, source, fulls);
         this.roundNanos = startNanos - settings.intervals(IDLE_ROUND);
-        this.fullsListedNanos = roundNanos;
+        this.surveyNanos = roundNanos;
     }
 
     /** Returns the current state without waiting. Thread-safe. */
@@ -80,28 +85,29 @@ ArchiveWriter(ArchiveSettings settings, RecordingStore source, ArchivingMember m
         return lag.status(problem.isEmpty() ? fulls.problem() : problem);
     }
 
-/** Does the work that is due. The last step of a member writes all its changes. */
-void runOnce(boolean last) {
+    /** Does the work that is due. The last step of a member writes all its changes. */
+    void runOnce(boolean last) {
         try {
             source.buffer.shrink();
             ArchivingMember.Facts facts = member.facts();
             boolean waiting = lag.update();
             progressNanos = waiting ? progressNanos : source.clock.nanoTime();
-            boolean urgent = last ? waiting : facts.leads() && !led;
+            boolean urgent = last ? waiting || facts.leads() : facts.leads() && !led;
             boolean busy = waiting || !problem.isEmpty() || (facts.leads() && isFullDue());
-            if (isReady(facts) && (urgent || (!last && hasPassed(roundNanos, busy ? ROUND : IDLE_ROUND)))) {
+            if (isReady(facts)
+                    && (urgent || (!last && hasPassed(roundNanos, busy ? ROUND : facts.leads() ? 1 : IDLE_ROUND)))) {
                 led = facts.leads();
                 roundNanos = source.clock.nanoTime();
                 round(facts, last);
                 if (!problem.isEmpty()) {
-                    LOG.info("the archive {} answers again", settings.url());
+                    LOG.info("the archive {} works again", settings.url());
                     problem = "";
                 }
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             progressNanos = source.clock.nanoTime();
             if (problem.isEmpty()) {
-                LOG.warn("changes wait for the archive: {}", describe(e));
+                LOG.warn("the archive has a problem: {}", describe(e));
             }
             problem = describe(e);
         }
@@ -109,7 +115,8 @@ void runOnce(boolean last) {
 
     private boolean isReady(ArchivingMember.Facts facts) {
         return source.lastApplied() > 0
-                && (facts.identity() != 0 || (facts.incarnation() != 0 && hasPassed(startNanos, LEADER_PATIENCE)));
+                && (facts.identity() != 0
+                        || (!facts.incarnations().isEmpty() && hasPassed(startNanos, LEADER_PATIENCE)));
     }
 
     private boolean isFullDue() {
@@ -124,6 +131,7 @@ void runOnce(boolean last) {
     private void round(ArchivingMember.Facts facts, boolean last) throws IOException {
         TimelineCursor current = look(facts);
         ArchiveObject head = lag.head();
+        requireKey(head);
         if (!facts.leads()) {
             fulls.resign();
         } else if (head != null
@@ -138,19 +146,52 @@ void runOnce(boolean last) {
                 || (current != null && own != null && own.equals(current.head()))
                 || hasPassed(progressNanos, FOLLOWER_PATIENCE);
         if (current != null && current.canContinue()) {
-            long applied = source.lastApplied();
-            if (writes) {
-                wrote(current, () -> segments.writeChanges(current, applied));
-            }
-            if (facts.leads() && Objects.equals(head, current.head())) {
-                wrote(current, () -> segments.writeIdle(current, applied));
-            }
-            lag.measure(segments, applied);
-            if (facts.leads() && !last && isFullDue() && fulls.canBegin()) {
-                fulls.begin(current.timeline, state -> wrote(current, () -> segments.writeUpTo(current, state, true)));
-            }
+            continueChain(facts, current, writes, last);
         } else if (facts.leads() && !last && (current == null || !current.isAhead())) {
             startChain(facts, current);
+        }
+        if (current != null && current.clocksDiffer()) {
+            throw new ArchiveException("the newest times in the archive contradict the clock of this member, so --time"
+                    + " is unreliable. Synchronize the clocks of all members");
+        }
+    }
+
+    private void requireKey(@Nullable ArchiveObject head) throws IOException {
+        ArchiveObject full = fulls.newest();
+        if (settings.keys().equals(ArchiveKeys.NONE)
+                && ((full != null && full.keys() != 0) || timelines.isEncrypted(head))) {
+            throw new ArchiveException("the archive is encrypted, but this member has no backup-public-key, so it"
+                    + " writes nothing. Set the key, or set it to 'none' to continue without encryption");
+        }
+    }
+
+    private void continueChain(ArchivingMember.Facts facts, TimelineCursor current, boolean writes, boolean last)
+            throws IOException {
+        ArchiveObject head = current.head();
+        long applied = source.lastApplied();
+        if (writes) {
+            wrote(current, () -> segments.writeChanges(current, applied));
+        }
+        if (facts.leads() && Objects.equals(head, current.head())) {
+            wrote(current, () -> segments.writeIdle(current, applied));
+        }
+        lag.measure(segments, applied);
+        if (facts.leads() && !last && fulls.canBegin()) {
+            FullBackups.Border border = state -> wrote(current, () -> segments.writeUpTo(current, state, true));
+            if (facts.identity() != 0 && current.secret != facts.identity()) {
+                // The secret of a provisional timeline would leave the cluster with one member.
+                TimelineCursor next = timelines.create(facts);
+                fulls.begin(next.timeline, state -> {
+                    ArchivePoint end = border.write(state).to();
+                    return wrote(next, () -> segments.start(next, end));
+                });
+                return;
+            } else if (isFullDue()) {
+                fulls.begin(current.timeline, border);
+            }
+        }
+        if (facts.leads() && (last || !segments.hasMarked() || Objects.equals(head, current.head()))) {
+            segments.markIdle(requireNonNull(current.head()));
         }
     }
 
@@ -158,29 +199,39 @@ void runOnce(boolean last) {
     private @Nullable TimelineCursor look(ArchivingMember.Facts facts) throws IOException {
         ArchiveObject before = lag.head();
         TimelineCursor found = cursor;
+        // The other members may have moved to another timeline, above all if this one has no progress.
+        boolean surveys = hasPassed(surveyNanos, IDLE_ROUND);
         boolean settled = false;
-        if (found != null && found.secret == TimelineChoice.secretOf(facts)) {
+        if (found != null && found.secret == facts.identity() && !surveys) {
             found.refresh();
-            // Without progress, the other members may have moved to another timeline.
             settled =
                     found.canContinue() && (Objects.equals(found.head(), own) || !Objects.equals(found.head(), before));
         }
         found = settled ? found : timelines.find(facts);
-        cursor = found;
-        ArchiveObject head = found == null ? null : found.head();
-        lag.seen(head);
-        if (head != null) {
-            source.buffer.release(head.from().index());
+        ArchiveObject head = seen(found);
+        if (found != null && head != null) {
             if (!head.equals(before)) {
                 progressNanos = source.clock.nanoTime();
                 fulls.checkSoon();
             }
-            if (fulls.isDue(head) || hasPassed(fullsListedNanos, IDLE_ROUND)) {
-                fullsListedNanos = source.clock.nanoTime();
+            if (fulls.isDue(head) || surveys) {
                 fulls.refresh(head.timeline());
             }
+            timelines.record(found, surveys);
+            source.buffer.release(head.from().index());
         }
+        surveyNanos = surveys ? source.clock.nanoTime() : surveyNanos;
         return found;
+    }
+
+    private @Nullable ArchiveObject seen(@Nullable TimelineCursor current) {
+        ArchiveObject head = current == null ? null : current.head();
+        cursor = current;
+        if (timelines.findsLoss(head)) {
+            lag.countGap();
+        }
+        lag.seen(head);
+        return head;
     }
 
     private void startChain(ArchivingMember.Facts facts, @Nullable TimelineCursor current) throws IOException {
@@ -194,17 +245,13 @@ void runOnce(boolean last) {
         // A new leader can still be applying old entries.
         member.awaitCurrent();
         // An end that this member could not compare can be that of a copy of the cluster.
-        boolean isKnown = current != null && (head == null || current.match() != TimelineCursor.Match.UNKNOWN);
+        boolean isKnown = current != null && head != null && current.match() != TimelineCursor.Match.UNKNOWN;
         TimelineCursor target = isKnown ? requireNonNull(current) : timelines.create(facts);
-        fulls.begin(target.timeline, state -> wrote(target, () -> segments.start(target, state)));
-        cursor = target;
-        if (head == null) {
-            LOG.info("the archive {} has the new timeline {}", settings.url(), target.timeline);
-        } else {
-            LOG.warn(
-                    "the archive has a gap after {}: no member has the next changes, or the cluster was recovered",
-                    head.to());
+        if (head != null && !isKnown) {
+            LOG.warn("the archive has a gap after {}: no member has the next changes", head.to());
+            lag.countGap();
         }
+        fulls.begin(target.timeline, state -> wrote(target, () -> segments.start(target, state)));
     }
 
     /** Writes segments, and records their progress even if the last one fails. */
@@ -214,9 +261,9 @@ void runOnce(boolean last) {
             return writing.run();
         } finally {
             if (!Objects.equals(before, target.head())) {
-                own = target.head();
+                own = seen(target);
                 progressNanos = source.clock.nanoTime();
-                lag.seen(own);
+                timelines.record(target, false);
             }
         }
     }

@@ -1,6 +1,12 @@
 package io.jangada.backup.write;
 
+import io.jangada.core.RaftStatus;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.Membership;
+import io.jangada.core.model.NodeId;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The facts about its cluster that the writer of an archive needs. Thread-safe. */
 public interface ArchivingMember {
@@ -8,11 +14,36 @@ public interface ArchivingMember {
      * The current facts.
      *
      * @param identity the random number that only the members of this cluster know; 0 while it has none
-     * @param incarnation the random number of this member's data folder; 0 until it is in the membership
+     * @param incarnations the random numbers of the data folders that the membership has
      */
-    record Facts(long cluster, long identity, long incarnation, boolean leads, boolean hasLeader, boolean isAlone) {}
+    record Facts(
+            long cluster,
+            long identity,
+            List<Long> incarnations,
+            long term,
+            boolean leads,
+            boolean hasLeader,
+            boolean isAlone) {
+        public static Facts of(long cluster, RaftStatus raft, boolean mayLead) {
+            Membership members = raft.currentMembership();
+            return new Facts(
+                    cluster,
+                    members.identity(),
+                    members.info().values().stream()
+                            .map(MemberInfo::incarnation)
+                            .filter(each -> each != 0)
+                            .toList(),
+                    raft.term(),
+                    raft.leads() && mayLead,
+                    !raft.leader().equals(NodeId.NONE),
+                    members.members().size() == 1);
+        }
+    }
 
     Facts facts();
+
+    /** Completes when the store has all changes that are committed now. */
+    CompletableFuture<?> readBarrier();
 
     /** Waits until the store has all committed changes. */
     void awaitCurrent() throws IOException;

@@ -10,21 +10,13 @@ import io.jangada.backup.store.DiskRoom;
 import io.jangada.kv.model.Bytes;
 import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.EOFException;
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -49,9 +41,11 @@ final class ChangeBuffer implements AutoCloseable {
     /** Deleting many files at once would delay commands. */
     private static final int MAX_DELETIONS = 8;
 
+    final ChangeTimes times;
+
     private final Path folder;
-private final Disk disk;
-private final Clock clock;
+    private final Disk disk;
+    private final Clock clock;
     private final long limitBytes;
     private final DiskRoom room;
 
@@ -64,6 +58,7 @@ private final Clock clock;
     private long fileBytes;
     private long last;
     private long lastChange;
+    private long lastMillis;
 
     /** The changes up to this index are unusable. */
     private long floor;
@@ -72,23 +67,32 @@ private final Clock clock;
     private boolean drops;
     private boolean closed;
 
-    /** Receives changes, and returns whether the reading continues. */
+    /** Receives each change with the period that it ends, and returns whether the reading continues. */
     @FunctionalInterface
     interface Reader {
-        boolean accept(ArchivedChange change) throws IOException;
+        boolean accept(ArchivedChange change, ChangeTimes.Period before) throws IOException;
     }
 
     /** Opens the buffer of a store that has applied the entries up to this index. */
     ChangeBuffer(ArchiveSettings settings, Disk disk, Clock clock, long applied) throws IOException {
-        this.folder = settings.folder(); this.disk = disk; this.clock = clock;
+        this.folder = settings.folder();
+        this.disk = disk;
+        this.clock = clock;
+        this.times = new ChangeTimes(clock);
         this.limitBytes = settings.bufferBytes();
         this.room = settings.room();
         this.retryNanos = clock.nanoTime();
         for (String file : disk.list()) {
-Matcher name = NAME.matcher(file);
-if (name.matches()) {
-try (DiskFile opened = disk.open(file)) { files.put(Long.parseLong(name.group(1)), opened.size()); }
-}}
+            Matcher name = NAME.matcher(file);
+            if (name.matches()) {
+                try (DiskFile opened = disk.open(file)) {
+                    files.put(Long.parseLong(name.group(1)), opened.size());
+                }
+            }
+        }
+        files.tailMap(Objects.requireNonNullElse(files.floorKey(applied), 0L))
+                .keySet()
+                .forEach(this::recallTimes);
         // The node applies later entries again. After the loss of a log, they can be other ones.
         while (!files.isEmpty() && files.lastKey() > applied) {
             disk.delete(nameOf(files.pollLastEntry().getKey()));
@@ -98,6 +102,16 @@ try (DiskFile opened = disk.open(file)) { files.put(Long.parseLong(name.group(1)
         }
         if (files.isEmpty() || last != applied) {
             restart(applied);
+        }
+    }
+
+    private void recallTimes(long file) {
+        try (InputStream in = DiskStreams.reading(disk.open(nameOf(file)))) {
+            for (ArchivedChange change = ArchivedChange.read(in); change != null; change = ArchivedChange.read(in)) {
+                times.recall(change);
+            }
+        } catch (IOException e) {
+            LOG.debug("the end of {} is incomplete", nameOf(file), e);
         }
     }
 
@@ -116,14 +130,23 @@ try (DiskFile opened = disk.open(file)) { files.put(Long.parseLong(name.group(1)
             LOG.debug("the end of {} is incomplete", file, e);
         }
         DiskFile newest = disk.open(file);
-out = DiskStreams.writing(newest, fileBytes);
-newest.truncate(fileBytes);
+        out = DiskStreams.writing(newest, fileBytes);
+        newest.truncate(fileBytes);
         if (reachesApplied) {
             endBatch(applied);
         }
     }
 
-    synchronized void append(ArchivedChange change) {
+    /** Appends a change with its time. A record without a command precedes it if the time before it is in doubt. */
+    synchronized void append(ArchivedChange change, long term) {
+        ChangeTimes.Period before = times.endWith(change, term);
+        if (before.sinceMillis() != lastMillis) {
+            append(ArchivedChange.of(last, 0, before.sinceMillis(), Bytes.EMPTY));
+        }
+        append(change.at(before.untilMillis()));
+    }
+
+    private void append(ArchivedChange change) {
         count(change);
         try {
             if (out != null) {
@@ -137,6 +160,7 @@ newest.truncate(fileBytes);
     private void count(ArchivedChange change) {
         last = change.index();
         lastChange = change.command().isEmpty() ? lastChange : last;
+        lastMillis = change.timeMillis() == 0 ? lastMillis : change.timeMillis();
         fileBytes += change.bytes();
     }
 
@@ -175,6 +199,8 @@ newest.truncate(fileBytes);
         // The entries up to here are unknown, so they count as changes.
         lastChange = index;
         floor = 0;
+        lastMillis = 0;
+        times.skipTo(index);
         try {
             if (!closed) {
                 PrivateFiles.createFolders(folder);
@@ -188,7 +214,10 @@ newest.truncate(fileBytes);
     private void beginFile() throws IOException {
         out = DiskStreams.writing(disk.create(nameOf(last)), 0);
         files.put(last, 0L);
-        fileBytes = 0;
+        ArchivedChange start = ArchivedChange.of(last, 0, lastMillis, Bytes.EMPTY);
+        start.writeTo(out);
+        out.flush();
+        fileBytes = start.bytes();
     }
 
     private void fail(IOException failure) {
@@ -268,6 +297,7 @@ newest.truncate(fileBytes);
     /** Reads the changes after an index, up to one that the store has applied. */
     void read(long after, long upTo, Reader reader) throws IOException {
         long position = after;
+        long sinceMillis = 0;
         while (position < upTo) {
             long file = fileAfter(position);
             long before = position;
@@ -277,9 +307,11 @@ newest.truncate(fileBytes);
                     boolean wanted =
                             change.index() > position && !change.command().isEmpty();
                     position = Math.max(position, change.index());
-                    if ((wanted && !reader.accept(change)) || position == upTo) {
+                    if ((wanted && !reader.accept(change, new ChangeTimes.Period(sinceMillis, change.timeMillis())))
+                            || position == upTo) {
                         return;
                     }
+                    sinceMillis = change.timeMillis() == 0 ? sinceMillis : change.timeMillis();
                 }
                 if (change != null) {
                     return;
@@ -309,14 +341,21 @@ newest.truncate(fileBytes);
 
     private ArchiveException lost(long file, long upTo, IOException cause) {
         forget(upTo);
-        return new ArchiveException("cannot read the changes in " + folder.resolve(nameOf(file)) + ": " + cause.getMessage(), cause);
+        return new ArchiveException(
+                "cannot read the changes in " + folder.resolve(nameOf(file)) + ": " + cause.getMessage(), cause);
     }
 
     private InputStream open(long file, long index) throws IOException {
-try { return DiskStreams.reading(disk.open(nameOf(file))); } catch (IOException e) { throw lost(file, index, e); }
-}
+        try {
+            return DiskStreams.reading(disk.open(nameOf(file)));
+        } catch (IOException e) {
+            throw lost(file, index, e);
+        }
+    }
 
-private static String nameOf(long index) { return ArchivePoint.namesAt(index) + ".changes"; }
+    private static String nameOf(long index) {
+        return ArchivePoint.namesAt(index) + ".changes";
+    }
 
     private void closeFile() {
         try {

@@ -10,41 +10,57 @@ import java.nio.ByteBuffer;
 
 /** Buffered streams on the files of a disk. Closing a stream closes its file. */
 final class DiskStreams {
-private static final int BUFFER_BYTES = 32 << 10;
+    private static final int BUFFER_BYTES = 32 << 10;
 
-private DiskStreams() {}
+    private DiskStreams() {}
 
-static InputStream reading(DiskFile file) {
-return new BufferedInputStream(new InputStream() {
-private long position;
+    static InputStream reading(DiskFile file) {
+        return new BufferedInputStream(
+                new InputStream() {
+                    private long position;
 
-@Override public int read() throws IOException {
-byte[] one = new byte[1];
-return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-}
+                    @Override
+                    public int read() throws IOException {
+                        byte[] one = new byte[1];
+                        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+                    }
 
-@Override public int read(byte[] target, int from, int length) throws IOException {
-int count = file.read(ByteBuffer.wrap(target, from, length), position);
-position += count;
-return count == 0 ? -1 : count;
-}
+                    @Override
+                    public int read(byte[] target, int from, int length) throws IOException {
+                        int count = file.read(ByteBuffer.wrap(target, from, length), position);
+                        position += count;
+                        return count == 0 ? -1 : count;
+                    }
 
-@Override public void close() throws IOException { file.close(); }
-}, BUFFER_BYTES);
-}
+                    @Override
+                    public void close() throws IOException {
+                        file.close();
+                    }
+                },
+                BUFFER_BYTES);
+    }
 
-static OutputStream writing(DiskFile file, long start) {
-return new BufferedOutputStream(new OutputStream() {
-private long position = start;
+    static OutputStream writing(DiskFile file, long start) {
+        return new BufferedOutputStream(
+                new OutputStream() {
+                    private long position = start;
 
-@Override public void write(int value) throws IOException { write(new byte[] {(byte) value}, 0, 1); }
+                    @Override
+                    public void write(int value) throws IOException {
+                        write(new byte[] {(byte) value}, 0, 1);
+                    }
 
-@Override public void write(byte[] bytes, int from, int length) throws IOException {
-file.write(ByteBuffer.wrap(bytes, from, length), position);
-position += length;
-}
+                    @Override
+                    public void write(byte[] bytes, int from, int length) throws IOException {
+                        file.write(ByteBuffer.wrap(bytes, from, length), position);
+                        position += length;
+                    }
 
-@Override public void close() throws IOException { file.close(); }
-}, 4 * BUFFER_BYTES);
-}
+                    @Override
+                    public void close() throws IOException {
+                        file.close();
+                    }
+                },
+                4 * BUFFER_BYTES);
+    }
 }

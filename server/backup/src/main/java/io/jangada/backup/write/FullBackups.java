@@ -5,22 +5,19 @@ import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ObjectWriter;
 import io.jangada.backup.format.RecordedHashes;
-import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectStore;
 import io.jangada.kv.BackupState;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CancellationException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +39,7 @@ final class FullBackups {
     private final ArchiveSettings settings;
     private final ObjectStore objects;
     private final RecordingStore source;
-private final Executor background;
+    private final Executor background;
 
     private volatile @Nullable ArchiveObject newest;
     private volatile @Nullable ArchiveObject unusable;
@@ -50,8 +47,16 @@ private final Executor background;
     private final Problem upkeepProblem = new Problem();
     private volatile long retryNanos;
     private final AtomicInteger tasks = new AtomicInteger();
-    private long checkNanos;
+    private volatile long checkNanos;
     private @Nullable ArchiveObject checked;
+    private boolean checksSoon;
+    private final Retention retention;
+
+    /** The requests of operators are numbered. The numbers of two processes differ. */
+    private final long firstTicket;
+
+    private final AtomicLong requested;
+    private volatile long served;
 
     /** Writes the segments up to a state, and returns the last one. */
     @FunctionalInterface
@@ -70,7 +75,11 @@ private final Executor background;
     }
 
     FullBackups(ArchiveSettings settings, ObjectStore objects, RecordingStore source, Executor background) {
-this.background = background;
+        this.background = background;
+        this.retention = new Retention(objects, settings, source.clock);
+        this.firstTicket = source.clock.epochMillis() << 20;
+        this.requested = new AtomicLong(firstTicket);
+        this.served = firstTicket;
         this.settings = settings;
         this.objects = objects;
         this.source = source;
@@ -83,6 +92,18 @@ this.background = background;
         return newest;
     }
 
+    long request(long ticket) {
+        return ticket > firstTicket && ticket <= requested.get() ? ticket : requested.incrementAndGet();
+    }
+
+    boolean hasServed(long ticket) {
+        return served >= ticket;
+    }
+
+    long losses() {
+        return retention.losses();
+    }
+
     /** Returns the failure of the last work, or empty. */
     String problem() {
         return writeProblem.text.isEmpty() ? upkeepProblem.text : writeProblem.text;
@@ -92,7 +113,13 @@ this.background = background;
     void refresh(String timeline) throws IOException {
         if (!isBusy()) {
             List<ArchiveObject> all = ArchiveObject.fullBackups(objects, timeline);
-            ArchiveObject found = all.isEmpty() ? null : all.get(all.size() - 1);
+            long now = source.clock.epochMillis();
+            // An idle cluster has several at one index, and a wrong clock can have dated one in the future.
+            ArchiveObject found = all.stream()
+                    .max(Comparator.comparingLong(
+                                    (ArchiveObject full) -> full.to().index())
+                            .thenComparingLong(full -> -Math.abs(now - full.to().timeMillis())))
+                    .orElse(null);
             if (found != null && !found.equals(newest)) {
                 // An upload can succeed although its answer is lost.
                 writeProblem.text = "";
@@ -100,7 +127,8 @@ this.background = background;
             ArchiveObject known = newest;
             if (known != null
                     && known.timeline().equals(timeline)
-                    && (found == null || found.name().compareTo(known.name()) < 0)) {
+                    && (found == null || found.to().index() < known.to().index())) {
+                checkNanos = source.clock.nanoTime();
                 LOG.warn("the newest full backup has disappeared from the archive: {}", known.path());
             }
             newest = found;
@@ -126,6 +154,7 @@ this.background = background;
         ArchiveObject full = newest;
         return full == null
                 || !isBaseOf(head)
+                || served != requested.get()
                 || full.keys() != settings.keys().tag()
                 || Math.abs(source.clock.epochMillis() - full.to().timeMillis())
                         >= settings.fullInterval().toMillis();
@@ -139,108 +168,126 @@ this.background = background;
         return tasks.get() > 0;
     }
 
-/** Begins a backup of the current state. It ends at the border of a segment, which the calling thread writes. */
-void begin(String timeline, Border border) throws IOException {
-CompletableFuture<ArchiveObject> segment = new CompletableFuture<>();
-try {
-segment.complete(border.write(capture(timeline, segment)));
-} finally {
-segment.cancel(false);
-}
-}
+    /** Begins a backup of the current state. It ends at the border of a segment, which the calling thread writes. */
+    void begin(String timeline, Border border) throws IOException {
+        CompletableFuture<ArchiveObject> segment = new CompletableFuture<>();
+        try {
+            segment.complete(border.write(capture(timeline, segment)));
+        } finally {
+            segment.cancel(false);
+        }
+    }
 
-private ArchivePoint capture(String timeline, CompletableFuture<ArchiveObject> segment) {
-// The state does not count the entries without commands at its end.
-long applied = source.lastApplied();
-BackupState state = source.store.backup();
-ArchivePoint point = new ArchivePoint(
-Math.max(applied, state.appliedIndex()), source.clock.epochMillis(), state.revision(), 0);
-try {
-start(writeProblem, () -> {
-FileChannel file = compress(timeline, state, point);
-segment.whenComplete((border, canceled) -> start(writeProblem, () -> upload(file, point, border)));
-});
-} catch (Throwable e) {
-state.close();
-throw e;
-}
-return point;
-}
+    private ArchivePoint capture(String timeline, CompletableFuture<ArchiveObject> segment) {
+        long ticket = requested.get();
+        // The state does not count the entries without commands at its end.
+        long applied = source.lastApplied();
+        BackupState state = source.store.backup();
+        ArchivePoint point = new ArchivePoint(
+                Math.max(applied, state.appliedIndex()), source.clock.epochMillis(), state.revision(), 0);
+        try {
+            start(writeProblem, () -> {
+                FileChannel file = compress(timeline, state, point);
+                segment.whenComplete(
+                        (border, canceled) -> start(writeProblem, () -> upload(file, point, border, ticket)));
+            });
+        } catch (Throwable e) {
+            state.close();
+            throw e;
+        }
+        return point;
+    }
 
-private FileChannel compress(String timeline, BackupState state, ArchivePoint point) throws IOException {
-try (state) {
-FileChannel file = PrivateFiles.temporary(settings.folder());
-try (DataOutputStream out = ObjectWriter.begin(settings.room().limit(file), settings.keys(), timeline, ArchiveObject.Kind.FULL, point)) {
-out.writeLong(RecordedHashes.ofState(state));
-state.writeTo(out);
-} catch (Throwable e) {
-file.close();
-throw e;
-}
-return file;
-}
-}
+    private FileChannel compress(String timeline, BackupState state, ArchivePoint point) throws IOException {
+        try (state) {
+            FileChannel file = PrivateFiles.temporary(settings.folder());
+            try (DataOutputStream out = ObjectWriter.begin(
+                    settings.room().limit(file), settings.keys(), timeline, ArchiveObject.Kind.FULL, point)) {
+                out.writeLong(RecordedHashes.ofState(state));
+                state.writeTo(out);
+            } catch (Throwable e) {
+                file.close();
+                throw e;
+            }
+            return file;
+        }
+    }
 
-private void upload(FileChannel file, ArchivePoint point, @Nullable ArchiveObject border) throws IOException {
-try (file) {
-if (border != null) {
-ArchivePoint at = border.to().at(point.timeMillis());
-ArchiveObject full = new ArchiveObject(border.timeline(), ArchiveObject.Kind.FULL, at, at, border.chain(), settings.keys().tag());
-objects.create(full.path(), ObjectContent.of(file));
-newest = full;
-writeProblem.text = "";
-LOG.info("archived a full backup of revision {} with {} bytes", at.revision(), file.size());
-}
-}
-}
+    private void upload(FileChannel file, ArchivePoint point, @Nullable ArchiveObject border, long ticket)
+            throws IOException {
+        try (file) {
+            if (border != null) {
+                ArchivePoint at = border.to().at(point.timeMillis());
+                ArchiveObject full = new ArchiveObject(
+                        border.timeline(),
+                        ArchiveObject.Kind.FULL,
+                        at,
+                        at,
+                        border.chain(),
+                        settings.keys().tag());
+                objects.create(full.path(), ObjectContent.of(file));
+                newest = full;
+                served = ticket;
+                writeProblem.text = "";
+                LOG.info("archived a full backup of revision {} with {} bytes", at.revision(), file.size());
+            }
+        }
+    }
 
     /** After each full backup and from time to time, looks for missing objects, and deletes old ones. */
     void maintain(ArchiveObject head) {
         ArchiveObject full = newest;
-        if (full != null && !isBusy() && (source.clock.nanoTime() - checkNanos >= 0 || !full.equals(checked))) {
+        boolean isDue = source.clock.nanoTime() - checkNanos >= 0 || !Objects.equals(full, checked);
+        if (full != null && !isBusy() && (isDue || checksSoon)) {
             checked = full;
-            checkNanos = source.clock.nanoTime() + settings.intervals(CHECK_INTERVALS);
+            checksSoon = false;
+            checkNanos = isDue ? source.clock.nanoTime() + settings.intervals(CHECK_INTERVALS) : checkNanos;
             start(upkeepProblem, () -> {
-                if (isBaseOf(head) && full.to().index() <= head.to().index() && !leadsTo(full, head)) {
-                    LOG.warn("the archive lacks an object after {}, so it gets a new full backup", full.to());
+                if (isBaseOf(head)
+                        && full.to().index() <= head.to().index()
+                        && !retention.leadsTo(List.of(full), head, true)) {
+                    LOG.warn("an object after {} is missing or has other keys, so a full backup follows", full.to());
                     unusable = full;
                 }
-                new Retention(objects, head.timeline()).apply(settings.retention(), source.clock.epochMillis());
-upkeepProblem.text = "";
+                if (isDue) {
+                    retention.apply(head);
+                    upkeepProblem.text = "";
+                }
             });
         }
     }
 
-    /** Brings the next check forward. */
+    /** Asks for a check of the objects after the newest full backup, because another member has written one. */
     void checkSoon() {
-        checkNanos = source.clock.nanoTime();
-    }
-
-    private boolean leadsTo(ArchiveObject full, ArchiveObject head) throws IOException {
-        Set<ArchivePoint> reached = new HashSet<>(Set.of(full.to().link()));
-        ArchiveObject.list(objects, full.timeline(), head.kind(), full.to().index(), segment -> {
-            if (reached.contains(segment.from().link())) {
-                reached.add(segment.to().link());
-            }
-            return segment.to().index() <= head.to().index();
-        });
-        return reached.contains(head.to().link());
+        checksSoon = true;
     }
 
     private void start(Problem problem, Work work) {
         tasks.incrementAndGet();
-try { background.execute(() -> run(problem, work)); } catch (Throwable e) { tasks.decrementAndGet(); throw e; }
+        try {
+            background.execute(() -> run(problem, work));
+        } catch (Throwable e) {
+            tasks.decrementAndGet();
+            throw e;
+        }
     }
 
     private void run(Problem problem, Work work) {
         try {
             work.run();
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            retryNanos = source.clock.nanoTime() + settings.intervals(RETRY_INTERVALS);
+            long retry = source.clock.nanoTime() + settings.intervals(RETRY_INTERVALS);
+            if (problem.equals(writeProblem)) {
+                retryNanos = retry;
+            } else {
+                checkNanos = retry;
+            }
             if (!Thread.currentThread().isInterrupted()) {
                 problem.text = ArchiveWriter.describe(e);
                 LOG.warn("cannot write a full backup or delete old ones: {}", problem.text);
             }
-} finally { tasks.decrementAndGet(); }
-}
+        } finally {
+            tasks.decrementAndGet();
+        }
+    }
 }

@@ -25,15 +25,17 @@ import java.util.Optional;
 public final class RecordingStore implements StateMachine<KvResponse>, AutoCloseable {
     final KeyValueStore store;
     final ChangeBuffer buffer;
-final Disk disk;
-final Clock clock;
+    final Disk disk;
+    final Clock clock;
 
     public RecordingStore(KeyValueStore store, ArchiveSettings settings) throws IOException {
         this(store, settings, RealDisk.open(settings.folder()), Clock.SYSTEM);
-}
+    }
 
-RecordingStore(KeyValueStore store, ArchiveSettings settings, Disk disk, Clock clock) throws IOException {
-this.store = store; this.disk = disk; this.clock = clock;
+    RecordingStore(KeyValueStore store, ArchiveSettings settings, Disk disk, Clock clock) throws IOException {
+        this.store = store;
+        this.disk = disk;
+        this.clock = clock;
         this.buffer = new ChangeBuffer(settings, disk, clock, store.lastApplied());
     }
 
@@ -44,7 +46,7 @@ this.store = store; this.disk = disk; this.clock = clock;
             byte[] kept = response instanceof KvResponse.AuthChange
                     ? KvCommands.encode(withoutTokenKey(KvCommands.decode(command)))
                     : command;
-            buffer.append(ArchivedChange.of(index, response.revision(), clock.epochMillis(), Bytes.wrap(kept)));
+            buffer.append(ArchivedChange.of(index, response.revision(), 0, Bytes.wrap(kept)), term);
         }
         return response;
     }

@@ -18,7 +18,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +34,8 @@ final class SegmentUpload {
     /** The samples of the keys follow each other, so that a verification compares all keys in turn. */
     private Bytes sampleKey = Bytes.EMPTY;
 
+    private boolean hasMarked;
+
     SegmentUpload(ArchiveSettings settings, ObjectStore objects, RecordingStore source) {
         this.settings = settings;
         this.objects = objects;
@@ -45,7 +46,10 @@ final class SegmentUpload {
     ArchiveObject start(TimelineCursor cursor, ArchivePoint state) throws IOException {
         Long id = PointIds.ofStart(cursor.secret, source.store, state.index(), state.revision());
         ArchivePoint point = new ArchivePoint(
-                state.index(), state.timeMillis(), state.revision(), id == null ? new SecureRandom().nextLong() : id);
+                state.index(),
+                state.timeMillis(),
+                state.revision(),
+                id == null ? new PointIds(cursor.secret, source.clock.nanoTime()).finish() : id);
         return write(cursor, point, point.index(), point, true);
     }
 
@@ -59,15 +63,15 @@ final class SegmentUpload {
      * archive is complete.
      */
     ArchiveObject writeIdle(TimelineCursor cursor, long applied) throws IOException {
-        ArchivePoint now = new ArchivePoint(applied, source.clock.epochMillis(), source.store.revision(), 0);
-        // Without a later change, the time and the revision are those of this entry.
+        ArchivePoint now = new ArchivePoint(applied, 0, source.store.revision(), 0);
+        // Without a later change, the revision is that of this entry.
         return source.buffer.lastChange() <= applied ? writeUpTo(cursor, now, true) : requireNonNull(cursor.head());
     }
 
     /**
      * Writes the changes up to an applied entry, and returns the last segment.
      *
-     * @param end the index of that entry, and a time at which the store had it
+     * @param end the index and the revision of that entry
      * @param exactly whether the last segment ends at this entry even if that is not a change
      */
     ArchiveObject writeUpTo(TimelineCursor cursor, ArchivePoint end, boolean exactly) throws IOException {
@@ -80,11 +84,52 @@ final class SegmentUpload {
         return head;
     }
 
+    /** Returns the period in which the cluster has had the state of this point; null if it is empty or has ended. */
+    private ChangeTimes.@Nullable Period idleAfter(ArchivePoint point) {
+        ChangeTimes.Period period = source.buffer.times.current();
+        return source.buffer.lastChange() <= point.index() && period.sinceMillis() < period.untilMillis()
+                ? period
+                : null;
+    }
+
+    /**
+     * Records until when the end of the archive was current, so that a reader can distinguish an idle cluster from a
+     * stalled archive. The first mark can be empty: it shows that the timeline has such marks.
+     */
+    void markIdle(ArchiveObject head) throws IOException {
+        ChangeTimes.Period idle = idleAfter(head.to());
+        if (idle == null && hasMarked) {
+            return;
+        }
+        ArchiveObject mark = new ArchiveObject(
+                head.timeline(),
+                ArchiveObject.Kind.IDLE,
+                idle == null ? head.to() : idle.startAt(head.to()),
+                idle == null ? head.to() : head.to().at(idle.untilMillis()),
+                head.chain(),
+                0);
+        objects.create(mark.path(), ObjectContent.EMPTY);
+        hasMarked = true;
+        // Without a retention, servers need no permission to delete.
+        if (!settings.retention().isZero()) {
+            ArchiveObject.list(objects, mark.timeline(), mark.kind(), 0, other -> {
+                if (!other.equals(mark) && other.to().index() <= mark.to().index()) {
+                    objects.delete(other.path());
+                }
+                return true;
+            });
+        }
+    }
+
+    boolean hasMarked() {
+        return hasMarked;
+    }
+
     /** Returns the first change after an index and up to another one, or null. */
     @Nullable
     ArchivedChange firstChange(long after, long upTo) throws IOException {
         List<ArchivedChange> first = new ArrayList<>();
-        source.buffer.read(after, upTo, change -> !first.add(change));
+        source.buffer.read(after, upTo, (change, before) -> !first.add(change));
         return first.isEmpty() ? null : first.get(0);
     }
 
@@ -92,16 +137,17 @@ final class SegmentUpload {
             throws IOException {
         ArchiveObject.Kind kind = ArchiveObject.Kind.CHANGES;
         try (FileChannel file = PrivateFiles.temporary(settings.folder())) {
+            Copy copy;
             ArchivePoint to;
             try (DataOutputStream out =
                     ObjectWriter.begin(DiskRoom.ANY.limit(file), settings.keys(), cursor.timeline, kind, from)) {
-                Copy copy = new Copy(out, from, new PointIds(cursor.secret, from.id()));
+                copy = new Copy(out, from, new PointIds(cursor.secret, from.id()));
                 source.buffer.read(from.index(), end.index(), copy);
-                to = from.equals(end) ? from : copy.end(exactly && copy.bytes < SEGMENT_BYTES ? end : copy.last);
+                to = from.equals(end) ? from : copy.end(exactly && !copy.isFull ? end : copy.last);
                 writeEnd(out, to);
             }
             ArchiveObject segment = new ArchiveObject(
-                    cursor.timeline, kind, from, to, chain, settings.keys().tag());
+                    cursor.timeline, kind, copy.from, to, chain, settings.keys().tag());
             // An object with this name has the same changes.
             objects.create(segment.path(), ObjectContent.of(file));
             cursor.written(segment);
@@ -122,33 +168,50 @@ final class SegmentUpload {
         }
     }
 
-    /** Copies changes until the segment is full. */
+    /** Copies changes until the segment is full, or its times would not be continuous. */
     private final class Copy implements ChangeBuffer.Reader {
         private final OutputStream out;
         private final PointIds id;
         private ArchivePoint last;
+        private ArchivePoint from;
         private long bytes;
+        private boolean isFull;
 
         Copy(OutputStream out, ArchivePoint from, PointIds id) {
             this.out = out;
+            this.from = from;
             this.last = from;
             this.id = id;
         }
 
         @Override
-        public boolean accept(ArchivedChange change) throws IOException {
+        public boolean accept(ArchivedChange change, ChangeTimes.Period before) throws IOException {
+            if (bytes == 0) {
+                from = before.startAt(from);
+            } else if (before.sinceMillis() != last.timeMillis()) {
+                // Changes with unknown times share a segment.
+                isFull = from.timeMillis() != last.timeMillis() || before.sinceMillis() < last.timeMillis();
+                if (isFull) {
+                    return false;
+                }
+                from = from.at(before.sinceMillis());
+            }
             requireRevision(change.index(), change.revision(), 1);
             change.writeTo(out);
             id.add(change.checksum());
             last = new ArchivePoint(change.index(), change.timeMillis(), change.revision(), 0);
             bytes += change.bytes();
-            return bytes < SEGMENT_BYTES;
+            isFull = bytes >= SEGMENT_BYTES;
+            return !isFull;
         }
 
         ArchivePoint end(ArchivePoint point) throws IOException {
             requireRevision(point.index(), point.revision(), 0);
             id.add(point.index());
-            return new ArchivePoint(point.index(), point.timeMillis(), point.revision(), id.finish());
+            ChangeTimes.Period idle = bytes == 0 ? idleAfter(from) : null;
+            from = idle == null ? from : idle.startAt(from);
+            long millis = idle == null ? last.timeMillis() : Math.max(from.timeMillis(), idle.untilMillis());
+            return new ArchivePoint(point.index(), millis, point.revision(), id.finish());
         }
 
         /** {@code jangada recover} can raise the revision without a command. */

@@ -30,12 +30,16 @@ final class TimelineCursor {
 
     private final ObjectStore objects;
     private final RecordingStore source;
+    private final ArchiveMemory memory;
+    private @Nullable ArchiveObject shared;
+    private boolean clocksDiffer;
     private @Nullable ArchiveObject head;
     private Match match = Match.UNKNOWN;
     private boolean ahead;
     private boolean headIsListed;
 
-    TimelineCursor(String timeline, long secret, ObjectStore objects, RecordingStore source) {
+    TimelineCursor(String timeline, long secret, ObjectStore objects, RecordingStore source, ArchiveMemory memory) {
+        this.memory = memory;
         this.timeline = timeline;
         this.secret = secret;
         this.objects = objects;
@@ -46,6 +50,17 @@ final class TimelineCursor {
     @Nullable
     ArchiveObject head() {
         return head;
+    }
+
+    /** Returns the newest segment that is a part of this member's history; null if it knows none. */
+    @Nullable
+    ArchiveObject shared() {
+        return shared;
+    }
+
+    /** Returns whether the times of the newest segment contradict the clock of this member. */
+    boolean clocksDiffer() {
+        return clocksDiffer;
     }
 
     Match match() {
@@ -83,7 +98,12 @@ final class TimelineCursor {
         if (!headIsListed) {
             head = null;
             List<ArchiveObject> fulls = ArchiveObject.fullBackups(objects, timeline);
-            list(fulls.isEmpty() ? 0 : fulls.get(fulls.size() - 1).to().index());
+            long start = fulls.isEmpty() ? 0 : fulls.get(fulls.size() - 1).to().index();
+            ArchiveObject known = memory.newest();
+            list(
+                    known != null && known.timeline().equals(timeline)
+                            ? Math.min(start, known.to().index())
+                            : start);
         }
     }
 
@@ -92,6 +112,7 @@ final class TimelineCursor {
             ahead = segment.to().index() > source.lastApplied();
             if (!ahead && (head == null || segment.name().compareTo(head.name()) > 0)) {
                 match = compare(segment);
+                shared = match.compareTo(Match.PLAUSIBLE) >= 0 ? segment : shared;
                 head = segment;
             }
             headIsListed |= segment.equals(head);
@@ -101,8 +122,9 @@ final class TimelineCursor {
 
     private Match compare(ArchiveObject segment) throws IOException {
         ArchivePoint to = segment.to();
+        clocksDiffer = to.timeMillis() > source.clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
         if (!source.buffer.covers(segment.from().index())) {
-            return Match.UNKNOWN;
+            return segment.equals(memory.newest()) ? Match.PLAUSIBLE : Match.UNKNOWN;
         }
         if (segment.isPoint()) {
             Long id = PointIds.ofStart(secret, source.store, to.index(), to.revision());
@@ -110,7 +132,9 @@ final class TimelineCursor {
         }
         PointIds id = new PointIds(secret, segment.from().id());
         AtomicBoolean proven = new AtomicBoolean(match == Match.PROVEN);
-        source.buffer.read(segment.from().index(), to.index(), change -> {
+        source.buffer.read(segment.from().index(), to.index(), (change, before) -> {
+            clocksDiffer |= before.sinceMillis() < before.untilMillis()
+                    && change.timeMillis() > to.timeMillis() + 2 * ArchivePoint.TOLERANCE_MILLIS;
             id.add(change.checksum());
             proven.set(true);
             return true;
@@ -122,6 +146,8 @@ final class TimelineCursor {
     /** Records a segment of this member. */
     void written(ArchiveObject segment) {
         head = segment;
+        shared = segment;
+        clocksDiffer = false;
         match = segment.isPoint() ? Match.PLAUSIBLE : Match.PROVEN;
     }
 

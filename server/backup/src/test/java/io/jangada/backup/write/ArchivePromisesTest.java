@@ -1,12 +1,11 @@
 package io.jangada.backup.write;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
-import io.jangada.backup.read.RestorePlan;
-import io.jangada.backup.read.SharedPlan;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import io.jangada.kv.model.AuthRequest;
 import io.jangada.kv.model.Bytes;
@@ -35,23 +34,14 @@ final class ArchivePromisesTest extends WithRigs {
         ArchiveRig.await(() -> late.objects.blocked.get() > 0, () -> "the long segment");
         early.objects.blocks = "-r3-";
         ArchiveRig.await(() -> early.status().revision() == 2, () -> "the upload of the short segment");
-        long first = restoreMember(rig, "n1");
+        long first = rig.restore(rig.timeline(), RestoreGoal.LATEST);
+        RestoreGoal printed =
+                RestoreGoal.ofIndex(requireNonNull(rig.timeline().end()).index());
 
         late.objects.blocks = "\n";
         late.awaitArchived();
 
-        assertThat(restoreMember(rig, "n2")).isEqualTo(first);
-    }
-
-    private static long restoreMember(ArchiveRig rig, String member) throws IOException {
-        try (BackupArchive archive = rig.open()) {
-            SharedPlan shared = new SharedPlan(archive, "restore", member);
-            RestorePlan plan = shared.agree(() -> RestorePlan.of(archive, rig.timeline(), RestoreGoal.LATEST))
-                    .plan();
-            long hash = rig.restore(plan.timeline(), plan.goal());
-            shared.finish();
-            return hash;
-        }
+        assertThat(rig.restore(rig.timeline(), printed)).isEqualTo(first);
     }
 
     @Test

@@ -39,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -100,13 +101,17 @@ final class ArchiveRig implements AutoCloseable {
         RigMember() throws IOException {}
 
         RigMember start() throws IOException {
-            ArchiveSettings settings = new ArchiveSettings(
-                    url(), publicKeys, Duration.ofMillis(100), fullInterval, retention, buffer, bufferBytes, 0);
+            ArchiveSettings settings = settings();
             recording = new RecordingStore(store, settings);
             objects.away = false;
             catchUp();
             writer = new ArchiveThreads(settings, recording, this, objects);
             return this;
+        }
+
+        ArchiveSettings settings() {
+            return new ArchiveSettings(
+                    url(), publicKeys, Duration.ofMillis(100), fullInterval, retention, buffer, bufferBytes, 0);
         }
 
         private void catchUp() {
@@ -151,7 +156,12 @@ final class ArchiveRig implements AutoCloseable {
 
         @Override
         public Facts facts() {
-            return new Facts(CLUSTER, identity, 5, leads, hasLeader, false);
+            return new Facts(CLUSTER, identity, List.of(5L), 1, leads, hasLeader, false);
+        }
+
+        @Override
+        public CompletableFuture<?> readBarrier() {
+            return CompletableFuture.completedFuture(0);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.jangada.backup.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.RestoreGoal;
@@ -73,8 +74,7 @@ final class ArchiveSafetyTest extends WithRigs {
                 folder.resolve(fulls.get(1).name()),
                 rig.archive.resolve(fulls.get(1).path()));
 
-        new Retention(rig.url().open(DiskRoom.ANY), timeline)
-                .deleteBefore(Instant.now().plusSeconds(3600));
+        new Retention(rig.url().open(DiskRoom.ANY), leader.settings(), Clock.SYSTEM).keepLast(fulls.subList(0, 2));
 
         rig.assertComplete(1);
     }

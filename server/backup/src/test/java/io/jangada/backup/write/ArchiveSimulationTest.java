@@ -16,52 +16,67 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link ArchiveSimulation}. {@code -Darchive.from=SEED -Darchive.count=1} prints the trace of one seed. */
 final class ArchiveSimulationTest {
-@TempDir Path folder = Path.of("");
+    @TempDir
+    Path folder = Path.of("");
 
-private ArchiveSimulation.Fixture fixture() throws IOException, GeneralSecurityException {
-List<ArchiveKeys> publicKeys = new ArrayList<>();
-List<ArchiveKeys> secretKeys = new ArrayList<>();
-List<Path> files = new ArrayList<>();
-for (int i = 0; i < 2; i++) {
-KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
-files.add(Files.write(folder.resolve("key" + i), pair.getPrivate().getEncoded()));
-publicKeys.add(ArchiveKeys.ofPublic(List.of(pair.getPublic().toString())));
-secretKeys.add(ArchiveKeys.ofSecretFiles(List.of(files.get(i))));
-}
-return new ArchiveSimulation.Fixture(publicKeys, secretKeys, ArchiveKeys.ofSecretFiles(files), folder);
-}
+    private ArchiveSimulation.Fixture fixture() throws IOException, GeneralSecurityException {
+        List<ArchiveKeys> publicKeys = new ArrayList<>();
+        List<ArchiveKeys> secretKeys = new ArrayList<>();
+        List<Path> files = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
+            files.add(Files.write(folder.resolve("key" + i), pair.getPrivate().getEncoded()));
+            publicKeys.add(ArchiveKeys.ofPublic(List.of(pair.getPublic().toString())));
+            secretKeys.add(ArchiveKeys.ofSecretFiles(List.of(files.get(i))));
+        }
+        return new ArchiveSimulation.Fixture(publicKeys, secretKeys, ArchiveKeys.ofSecretFiles(files), folder);
+    }
 
-@Test void seeds() throws Exception {
-ArchiveSimulation.Fixture fixture = fixture();
-long from = Long.getLong("archive.from", 1);
-long count = Long.getLong("archive.count", 100);
-List<String> failures = new ArrayList<>();
-long exact = 0; long refused = 0; long alerts = 0;
-for (long seed = from; seed < from + count; seed++) {
-ArchiveSimulation simulation = new ArchiveSimulation(seed, fixture);
-try { simulation.run(); } catch (AssertionError | RuntimeException e) {
-failures.add("seed " + seed + " " + simulation.troubles + ": " + e);
-}
-if (count == 1) { simulation.trace.forEach(System.out::println); }
-exact += simulation.checks.exact; refused += simulation.checks.refused; alerts += simulation.gapAlert ? 1 : 0;
-}
-failures.forEach(System.out::println);
-System.out.println(count + " seeds: " + exact + " exact and " + refused + " refused restores, " + alerts + " seeds with an alert for a gap");
-assertThat(failures.size()).as("failed seeds, such as %s", failures.stream().findFirst()).isZero();
-if (count >= 100) {
-// An archive that always refuses or alerts would pass the checks too.
-assertThat(exact).isGreaterThan(10 * count);
-assertThat(alerts).isLessThan(2 * count / 3);
-}
-}
+    @Test
+    void seeds() throws Exception {
+        ArchiveSimulation.Fixture fixture = fixture();
+        long from = Long.getLong("archive.from", 1);
+        long count = Long.getLong("archive.count", 100);
+        List<String> failures = new ArrayList<>();
+        long exact = 0;
+        long refused = 0;
+        long alerts = 0;
+        for (long seed = from; seed < from + count; seed++) {
+            ArchiveSimulation simulation = new ArchiveSimulation(seed, fixture);
+            try {
+                simulation.run();
+            } catch (AssertionError | RuntimeException e) {
+                failures.add("seed " + seed + " " + simulation.troubles + ": " + e);
+            }
+            if (count == 1) {
+                simulation.trace.forEach(System.out::println);
+            }
+            exact += simulation.checks.exact;
+            refused += simulation.checks.refused;
+            alerts += simulation.gapAlert ? 1 : 0;
+        }
+        failures.forEach(System.out::println);
+        System.out.println(count + " seeds: " + exact + " exact and " + refused + " refused restores, " + alerts
+                + " seeds with an alert for a gap");
+        assertThat(failures.size())
+                .as("failed seeds, such as %s", failures.stream().findFirst())
+                .isZero();
+        if (count >= 100) {
+            // An archive that always refuses or alerts would pass the checks too.
+            assertThat(exact).isGreaterThan(10 * count);
+            assertThat(alerts).isLessThan(2 * count / 3);
+        }
+    }
 
-@Test void theSameSeedGivesTheSameRun() throws Exception {
-ArchiveSimulation.Fixture fixture = fixture();
-for (long seed = 1; seed <= 5; seed++) {
-ArchiveSimulation once = new ArchiveSimulation(seed, fixture);
-ArchiveSimulation again = new ArchiveSimulation(seed, fixture);
-once.run(); again.run();
-assertThat(again.trace).isEqualTo(once.trace);
-}
-}
+    @Test
+    void theSameSeedGivesTheSameRun() throws Exception {
+        ArchiveSimulation.Fixture fixture = fixture();
+        for (long seed = 1; seed <= 5; seed++) {
+            ArchiveSimulation once = new ArchiveSimulation(seed, fixture);
+            ArchiveSimulation again = new ArchiveSimulation(seed, fixture);
+            once.run();
+            again.run();
+            assertThat(again.trace).isEqualTo(once.trace);
+        }
+    }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.read.ArchiveReplay;
 import io.jangada.backup.read.ArchiveTimeline;
@@ -62,8 +63,9 @@ final class ArchiveWriterTest extends WithRigs {
         leader.awaitArchived();
 
         assertThat(rig.restore(rig.timeline(), RestoreGoal.ofTime(between))).isEqualTo(hash);
-        assertThat(rig.restore(rig.timeline(), RestoreGoal.ofTime(Instant.now())))
-                .isEqualTo(rig.currentHash());
+        RestoreGoal idle = RestoreGoal.ofTime(Instant.now());
+        ArchiveRig.await(() -> !rig.timeline().endsBefore(idle), () -> "the mark of an idle time");
+        assertThat(rig.restore(rig.timeline(), idle)).isEqualTo(rig.currentHash());
         assertThatThrownBy(() -> rig.restore(rig.timeline(), RestoreGoal.ofTime(Instant.EPOCH)))
                 .hasMessageContaining("The next one that can be restored is revision 1");
     }
@@ -167,7 +169,7 @@ final class ArchiveWriterTest extends WithRigs {
         leader.awaitArchived();
         leader.objects.away = true;
         ArchiveRig.await(() -> leader.objects.refusals.get() > 0, () -> "the outage");
-        Instant inGap = rig.timeline().spans().get(0).last().time().plusMillis(1);
+        Instant inGap = Instant.now().plusMillis(1);
         ArchiveRig.await(() -> Instant.now().isAfter(inGap.plusMillis(1)), () -> "the clock");
         for (int i = 0; i < 50; i++) {
             rig.put("large", "x".repeat(100_000));
@@ -245,16 +247,16 @@ final class ArchiveWriterTest extends WithRigs {
         leader.kill();
         ArchiveRig.awaitEndOfWriters();
         Path foreign = Files.writeString(rig.archive.resolve(fulls.get(0).path() + ".copy"), "of an operator");
-        Retention retention = new Retention(leader.objects, fulls.get(0).timeline());
+        Retention retention = new Retention(leader.objects, leader.settings(), Clock.SYSTEM);
         leader.objects.away = false;
-        Instant kept = fulls.get(2).to().time().minusMillis(1);
+        Instant kept = fulls.get(1).to().time();
         long keptHash = rig.restore(rig.timeline(), RestoreGoal.ofTime(kept));
 
-        retention.deleteBefore(kept);
+        retention.keepLast(fulls.subList(0, 2));
         assertThat(rig.timeline().spans().get(0).first()).isEqualTo(fulls.get(1).to());
         assertThat(rig.restore(rig.timeline(), RestoreGoal.ofTime(kept))).isEqualTo(keptHash);
 
-        retention.deleteBefore(Instant.now().plusSeconds(3600));
+        retention.keepLast(rig.timeline().spans().get(0).fulls());
         rig.assertComplete(1);
         assertThat(rig.timeline().spans().get(0).fulls()).hasSize(1);
         assertThat(rig.timeline().notes()).singleElement().asString().contains(".copy is ignored");

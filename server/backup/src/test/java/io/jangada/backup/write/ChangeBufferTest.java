@@ -30,19 +30,22 @@ final class ChangeBufferTest {
         ArchiveUrl url = ArchiveUrl.parse("file:/unused");
         return new ChangeBuffer(
                 new ArchiveSettings(
-                        url, ArchiveKeys.NONE, any, any, any, folder.resolve("buffer"), 1 << 20, reserveBytes), RealDisk.open(folder.resolve("buffer")), Clock.SYSTEM, applied);
+                        url, ArchiveKeys.NONE, any, any, any, folder.resolve("buffer"), 1 << 20, reserveBytes),
+                RealDisk.open(folder.resolve("buffer")),
+                Clock.SYSTEM,
+                applied);
     }
 
     private static void append(ChangeBuffer buffer, long from, long to) {
         for (long index = from; index <= to; index++) {
-            buffer.append(ArchivedChange.of(index, index, 0, Bytes.wrap(new byte[100_000])));
+            buffer.append(ArchivedChange.of(index, index, 0, Bytes.wrap(new byte[100_000])), 1);
             buffer.endBatch(index);
         }
     }
 
     private static List<Long> read(ChangeBuffer buffer, long after, long upTo) throws IOException {
         List<Long> indexes = new ArrayList<>();
-        buffer.read(after, upTo, change -> indexes.add(change.index()));
+        buffer.read(after, upTo, (change, before) -> indexes.add(change.index()));
         return indexes;
     }
 

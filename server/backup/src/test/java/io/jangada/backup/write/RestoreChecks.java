@@ -9,10 +9,8 @@ import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.ReplayReport;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.read.RestorePlan;
-import io.jangada.backup.read.SharedPlan;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.write.ArchiveSimulation.Trouble;
-import io.jangada.backup.write.SimulatedBucket.Stored;
 import io.jangada.backup.write.SimulatedHistory.Step;
 import java.io.IOException;
 import java.time.Instant;
@@ -24,122 +22,169 @@ import java.util.function.Consumer;
  * fires, each moment in the retention can be restored.
  */
 final class RestoreChecks implements ReplayReport {
-/** The documented accuracy of times. */
-private static final long TOLERANCE_MILLIS = 2_000;
+    /** The documented accuracy of times. */
+    private static final long TOLERANCE_MILLIS = 2_000;
 
-int exact;
-int refused;
+    int exact;
+    int refused;
 
-/** The last time at which a cluster was lost, with the changes that it had not archived. */
-long replacedMillis;
+    /** The last time at which a cluster was lost, with the changes that it had not archived. */
+    long replacedMillis;
 
-private final ArchiveSimulation world;
+    private final ArchiveSimulation world;
 
-RestoreChecks(ArchiveSimulation world) { this.world = world; }
+    RestoreChecks(ArchiveSimulation world) {
+        this.world = world;
+    }
 
-private BackupArchive open(ArchiveKeys keys) throws IOException { return BackupArchive.open(ArchiveSimulation.URL, world.bucket, keys); }
+    private BackupArchive open(ArchiveKeys keys) throws IOException {
+        return BackupArchive.open(ArchiveSimulation.URL, world.bucket, keys);
+    }
 
-private Step restore(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
-try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
-replay.runTo(RestorePlan.of(archive, timeline, goal).goal());
-return world.history.of(replay.store());
-}
-}
+    private Step restore(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
+        try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
+            replay.runTo(RestorePlan.of(archive, timeline, goal).goal());
+            return world.history.of(replay.store());
+        }
+    }
 
-void failRestore() {
-try (BackupArchive archive = open(ArchiveKeys.NONE)) {
-new SharedPlan(archive, "r", "m").agree(() -> RestorePlan.of(archive, archive.timelineOf(RestoreGoal.LATEST, 0), RestoreGoal.LATEST));
-} catch (IOException e) { refused++; }
-}
+    /** Restores without the key, and then a revision that does not exist. */
+    void failRestore() {
+        try (BackupArchive archive = open(ArchiveKeys.NONE)) {
+            ArchiveTimeline timeline = archive.timelineOf(RestoreGoal.LATEST, 0);
+            requireLatest(restore(archive, timeline, RestoreGoal.LATEST));
+            restore(archive, timeline, RestoreGoal.ofRevision(Integer.MAX_VALUE));
+            throw new AssertionError("a revision that no cluster had is restored");
+        } catch (IOException e) {
+            refused++;
+        }
+    }
 
-boolean restoreInto(SimulatedCluster cluster) throws IOException {
-try (BackupArchive archive = open(world.fixture.allSecretKeys())) {
-ArchiveTimeline timeline = archive.timelineOf(RestoreGoal.LATEST, 0);
-try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
-replay.runTo(RestoreGoal.LATEST);
-cluster.restore(SimulatedCluster.Flushed.of(replay.store()));
-return true;
-}
-} catch (ArchiveException e) { return false; }
-}
+    boolean restoreInto(SimulatedCluster cluster) throws IOException {
+        try (BackupArchive archive = open(world.fixture.allSecretKeys())) {
+            ArchiveTimeline timeline = archive.timelineOf(RestoreGoal.LATEST, 0);
+            try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
+                replay.runTo(RestoreGoal.LATEST);
+                cluster.restore(SimulatedCluster.Flushed.of(replay.store()), timeline.linkTo(replay.position()));
+                return true;
+            }
+        } catch (ArchiveException e) {
+            return false;
+        }
+    }
 
-void restoresAreExact(int times) throws IOException {
-try (BackupArchive archive = open(world.fixture.allSecretKeys())) {
-attempt(archive, RestoreGoal.LATEST, this::requireLatest);
-long revision = world.chance.pick(List.copyOf(world.history.steps.values())).revision;
-attempt(archive, RestoreGoal.ofRevision(revision), got -> require(got.revision == revision, "another revision", got));
-for (int i = 0; i < times; i++) {
-long millis = world.chance.between(ArchiveSimulation.START_MILLIS, Math.min(world.millis(), ArchiveSimulation.START_MILLIS + 60_000));
-attempt(archive, RestoreGoal.ofTime(Instant.ofEpochMilli(millis)), got -> requireTime(got, millis));
-}
-} catch (ArchiveException e) { refused++; }
-}
+    void restoresAreExact(int times) throws IOException {
+        try (BackupArchive archive = open(world.fixture.allSecretKeys())) {
+            attempt(archive, RestoreGoal.LATEST, this::requireLatest);
+            long revision = world.chance.pick(List.copyOf(world.history.steps.values())).revision;
+            attempt(
+                    archive,
+                    RestoreGoal.ofRevision(revision),
+                    got -> require(got.revision == revision, "another revision", got));
+            for (int i = 0; i < times; i++) {
+                long millis = world.chance.between(
+                        ArchiveSimulation.START_MILLIS,
+                        Math.min(world.millis(), ArchiveSimulation.START_MILLIS + 60_000));
+                attempt(archive, RestoreGoal.ofTime(Instant.ofEpochMilli(millis)), got -> requireTime(got, millis));
+            }
+        } catch (ArchiveException e) {
+            refused++;
+        }
+    }
 
-private void attempt(BackupArchive archive, RestoreGoal goal, Consumer<Step> check) throws IOException {
-try {
-Step got = restore(archive, archive.timelineOf(goal, 0), goal);
-world.trace("the restore of " + goal + " gives " + got);
-check.accept(got);
-exact++;
-} catch (ArchiveException e) { refused++; }
-}
+    private void attempt(BackupArchive archive, RestoreGoal goal, Consumer<Step> check) throws IOException {
+        try {
+            Step got = restore(archive, archive.timelineOf(goal, 0), goal);
+            world.trace("the restore of " + goal + " gives " + got);
+            check.accept(got);
+            exact++;
+        } catch (ArchiveException e) {
+            refused++;
+        }
+    }
 
-private void requireLatest(Step got) {
-world.bucket.objects.forEach((name, stored) -> require(got.includes(stored.step()), "the latest moment lacks archived changes", name));
-}
+    private void requireLatest(Step got) {
+        world.bucket.objects.forEach((name, stored) ->
+                require(got.includes(stored.step()), "the latest moment lacks archived changes", name));
+    }
 
-private void requireTime(Step got, long millis) {
-require(got.millis <= millis + TOLERANCE_MILLIS, "a time gives a later state", got);
-boolean hasCopies = replacedMillis > 0 || world.has(Trouble.DRILL);
-for (Step next : world.history.steps.values()) {
-if (got.equals(next.parent) && next.millis < millis - TOLERANCE_MILLIS) {
-// The restored state can be that of another cluster. The archive cannot know about unarchived changes.
-require(hasCopies && world.bucket.objects.values().stream().noneMatch(stored -> stored.millis() < millis && !stored.writer().isDrill && stored.step().includes(next)), "a time gives an older state", next);
-}
-}
-}
+    private void requireTime(Step got, long millis) {
+        require(got.millis <= millis + TOLERANCE_MILLIS, "a time gives a later state", got);
+        boolean hasCopies = replacedMillis > 0 || world.has(Trouble.DRILL);
+        for (Step next : world.history.steps.values()) {
+            if (got.equals(next.parent) && next.millis < millis - TOLERANCE_MILLIS) {
+                // The restored state can be that of another cluster. The archive cannot know about unarchived changes.
+                require(
+                        hasCopies
+                                && world.bucket.objects.values().stream()
+                                        .noneMatch(stored -> stored.millis() < millis
+                                                && !stored.writer().isDrill
+                                                && stored.step().includes(next)),
+                        "a time gives an older state",
+                        next);
+            }
+        }
+    }
 
-/** Checks the archive after all faults have ended. */
-void archiveIsComplete() throws IOException {
-Step last = world.cluster.leader().orElseThrow().step;
-boolean alert = world.gapAlert;
-for (SimulatedMember member : world.cluster.running()) {
-ArchiveStatus status = member.writer.status();
-require(status.lagMillis() == 0 && status.problem().isEmpty(), "an alert does not end", "member " + member.host.number + " " + status);
-}
-List<String> written = world.bucket.objects.entrySet().stream()
-.filter(entry -> entry.getKey().contains("/") && entry.getValue().millis() > world.millis() - 10_000).map(entry -> entry.getKey().split("/")[0]).distinct().toList();
-require(written.size() <= 1, "a cluster writes timelines in parallel", written);
-boolean forks = world.has(Trouble.DRILL, Trouble.OLD_IMAGE);
-try (BackupArchive archive = open(world.key < 0 ? ArchiveKeys.NONE : world.fixture.secretKeys().get(world.key))) {
-if (!(forks || alert) || !written.isEmpty()) {
-ArchiveTimeline timeline = forks || alert ? archive.named(written.get(0)) : archive.timelineOf(RestoreGoal.LATEST, 0);
-require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
-}
-if (!alert && !forks) { requireRetention(archive, last); }
-} catch (ArchiveException e) {
-throw new AssertionError("a restore fails without an alert: " + e.getMessage(), e);
-}
-}
+    /** Checks the archive after all faults have ended. */
+    void archiveIsComplete() throws IOException {
+        Step last = world.cluster.leader().orElseThrow().step;
+        boolean alert = world.gapAlert;
+        for (SimulatedMember member : world.cluster.running()) {
+            ArchiveStatus status = member.writer.status();
+            require(
+                    status.lagMillis() == 0 && status.problem().isEmpty(),
+                    "an alert does not end",
+                    "member " + member.host.number + " " + status);
+        }
+        List<String> written = world.bucket.objects.entrySet().stream()
+                .filter(entry ->
+                        entry.getKey().contains("/") && entry.getValue().millis() > world.millis() - 10_000)
+                .map(entry -> entry.getKey().split("/")[0])
+                .distinct()
+                .toList();
+        require(written.size() <= 1, "a cluster writes timelines in parallel", written);
+        boolean forks = world.has(Trouble.DRILL, Trouble.OLD_IMAGE);
+        try (BackupArchive archive = open(
+                world.key < 0 ? ArchiveKeys.NONE : world.fixture.secretKeys().get(world.key))) {
+            if (!(forks || alert) || !written.isEmpty()) {
+                ArchiveTimeline timeline =
+                        forks || alert ? archive.named(written.get(0)) : archive.timelineOf(RestoreGoal.LATEST, 0);
+                require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
+            }
+            if (!alert && !forks) {
+                requireRetention(archive, last);
+            }
+        } catch (ArchiveException e) {
+            throw new AssertionError("a restore fails without an alert: " + e.getMessage(), e);
+        }
+    }
 
-private void requireRetention(BackupArchive archive, Step last) throws ArchiveException {
-long oldest = world.retention.isZero() ? 0 : world.millis() - world.retention.toMillis();
-// A restored cluster has no backup until its first full one, and does not check the timeline of its parent.
-oldest = Math.max(oldest, world.cluster.firstFullMillis);
-// After these faults, a member that has applied a change late can write it. Only its revision selects it then.
-boolean timed = !world.has(Trouble.POWER_LOSS, Trouble.PARTITION, Trouble.LATE_MEMBER, Trouble.CLOCK_JUMP)
-&& (world.cluster.hosts.size() == 1 || !world.has(Trouble.KILL, Trouble.STOP, Trouble.NEW_KEY, Trouble.FORGOTTEN_KEY));
-for (Step step = last; step.millis > oldest; step = requireNonNull(step.parent)) {
-RestoreGoal goal = timed && world.chance.chance(0.5) ? RestoreGoal.ofTime(Instant.ofEpochMilli(step.millis + 50)) : RestoreGoal.ofRevision(step.revision);
-RestorePlan.of(archive, archive.timelineOf(goal, 0), goal);
-}
-}
+    private void requireRetention(BackupArchive archive, Step last) throws ArchiveException {
+        long oldest = world.retention.isZero() ? 0 : world.millis() - world.retention.toMillis();
+        // A restored cluster has no backup until its first full one, and does not check the timeline of its parent.
+        oldest = Math.max(oldest, world.cluster.firstFullMillis);
+        // After these faults, a member that has applied a change late can write it. Only its revision selects it then.
+        boolean timed = !world.has(Trouble.POWER_LOSS, Trouble.PARTITION, Trouble.LATE_MEMBER, Trouble.CLOCK_JUMP)
+                && (world.cluster.hosts.size() == 1
+                        || !world.has(Trouble.KILL, Trouble.STOP, Trouble.NEW_KEY, Trouble.FORGOTTEN_KEY));
+        for (Step step = last; step.millis > oldest; step = requireNonNull(step.parent)) {
+            RestoreGoal goal = timed && world.chance.chance(0.5)
+                    ? RestoreGoal.ofTime(Instant.ofEpochMilli(step.millis + 50))
+                    : RestoreGoal.ofRevision(step.revision);
+            RestorePlan.of(archive, archive.timelineOf(goal, 0), goal);
+        }
+    }
 
-private static void require(boolean holds, String violation, Object detail) {
-if (!holds) { throw new AssertionError(violation + ": " + detail); }
-}
+    private static void require(boolean holds, String violation, Object detail) {
+        if (!holds) {
+            throw new AssertionError(violation + ": " + detail);
+        }
+    }
 
-@Override public void progress(String step, long done, long total) {}
+    @Override
+    public void progress(String step, long done, long total) {}
 
-@Override public void warn(String warning) {}
+    @Override
+    public void warn(String warning) {}
 }

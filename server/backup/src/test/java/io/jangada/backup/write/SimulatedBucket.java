@@ -22,94 +22,149 @@ import org.jspecify.annotations.Nullable;
 
 /** An object store in virtual time. Other events happen during its calls. As a store, it is the view of a command. */
 final class SimulatedBucket implements ObjectStore {
-/** The behavior of the store for one member. */
-enum Service { NORMAL, UNREACHABLE, FULL, SLOW, LOSES_ANSWERS, WRITES_LATE, DROPS_WRITES, LISTS_LATE }
+    /** The behavior of the store for one member. */
+    enum Service {
+        NORMAL,
+        UNREACHABLE,
+        FULL,
+        SLOW,
+        LOSES_ANSWERS,
+        WRITES_LATE,
+        DROPS_WRITES,
+        LISTS_LATE
+    }
 
-/** An object, with the newest change that its name includes. */
-record Stored(byte[] bytes, @Nullable ArchiveObject object, Step step, SimulatedCluster writer, long millis) {}
+    /** An object, with the newest change that its name includes. */
+    record Stored(byte[] bytes, @Nullable ArchiveObject object, Step step, SimulatedCluster writer, long millis) {}
 
-final NavigableMap<String, Stored> objects = new TreeMap<>();
+    final NavigableMap<String, Stored> objects = new TreeMap<>();
 
-/** The names of the objects whose next download breaks. */
-final Set<String> breaking = ConcurrentHashMap.newKeySet();
+    /** The names of the objects whose next download breaks. */
+    final Set<String> breaking = ConcurrentHashMap.newKeySet();
 
-private final ArchiveSimulation world;
+    private final ArchiveSimulation world;
 
-SimulatedBucket(ArchiveSimulation world) { this.world = world; }
+    SimulatedBucket(ArchiveSimulation world) {
+        this.world = world;
+    }
 
-@Override public boolean create(String name, ObjectContent content) { throw new AssertionError("a restore writes: " + name); }
+    @Override
+    public boolean create(String name, ObjectContent content) {
+        throw new AssertionError("a restore writes: " + name);
+    }
 
-@Override public void delete(String name) { throw new AssertionError("a restore deletes: " + name); }
+    @Override
+    public void delete(String name) {
+        throw new AssertionError("a restore deletes: " + name);
+    }
 
-@Override public @Nullable InputStream read(String name) {
-Stored stored = objects.get(name);
-if (stored == null || !breaking.remove(name)) { return stored == null ? null : new ByteArrayInputStream(stored.bytes()); }
-// An unconnected pipe fails at the first read.
-return new SequenceInputStream(new ByteArrayInputStream(stored.bytes(), 0, stored.bytes().length / 2), new PipedInputStream());
-}
+    @Override
+    public @Nullable InputStream read(String name) {
+        Stored stored = objects.get(name);
+        if (stored == null || !breaking.remove(name)) {
+            return stored == null ? null : new ByteArrayInputStream(stored.bytes());
+        }
+        // An unconnected pipe fails at the first read.
+        return new SequenceInputStream(
+                new ByteArrayInputStream(stored.bytes(), 0, stored.bytes().length / 2), new PipedInputStream());
+    }
 
-@Override public void list(String folder, String after, Visitor visitor) throws IOException { list(folder, after, visitor, Long.MAX_VALUE); }
+    @Override
+    public void list(String folder, String after, Visitor visitor) throws IOException {
+        list(folder, after, visitor, Long.MAX_VALUE);
+    }
 
-private void list(String folder, String after, Visitor visitor, long newestMillis) throws IOException {
-Map<String, Integer> page = new LinkedHashMap<>();
-objects.subMap(folder + after, false, folder + "~", false).forEach((name, stored) -> {
-int slash = name.indexOf('/', folder.length());
-if (stored.millis() <= newestMillis) { page.put(name.substring(folder.length(), slash < 0 ? name.length() : slash + 1), stored.bytes().length); }
-});
-for (Map.Entry<String, Integer> entry : page.entrySet()) {
-if (!visitor.visit(entry.getKey(), entry.getValue())) { return; }
-}
-}
+    private void list(String folder, String after, Visitor visitor, long newestMillis) throws IOException {
+        Map<String, Integer> page = new LinkedHashMap<>();
+        objects.subMap(folder + after, false, folder + "~", false).forEach((name, stored) -> {
+            int slash = name.indexOf('/', folder.length());
+            if (stored.millis() <= newestMillis) {
+                page.put(name.substring(folder.length(), slash < 0 ? name.length() : slash + 1), stored.bytes().length);
+            }
+        });
+        for (Map.Entry<String, Integer> entry : page.entrySet()) {
+            if (!visitor.visit(entry.getKey(), entry.getValue())) {
+                return;
+            }
+        }
+    }
 
-@Override public void close() {}
+    @Override
+    public void close() {}
 
-/** The view of one process. */
-final class Access implements ObjectStore {
-private final SimulatedMember member;
+    /** The view of one process. */
+    final class Access implements ObjectStore {
+        private final SimulatedMember member;
 
-Access(SimulatedMember member) { this.member = member; }
+        Access(SimulatedMember member) {
+            this.member = member;
+        }
 
-private Service call() throws IOException {
-Service service = member.host.service;
-world.pass(world.chance.exponential(service == Service.SLOW ? 200 : 3));
-if (!member.alive || service == Service.UNREACHABLE) { throw new ArchiveException("the store is unreachable"); }
-return service;
-}
+        private Service call() throws IOException {
+            Service service = member.host.service;
+            world.pass(world.chance.exponential(service == Service.SLOW ? 200 : 3));
+            if (!member.alive || service == Service.UNREACHABLE) {
+                throw new ArchiveException("the store is unreachable");
+            }
+            return service;
+        }
 
-@Override public boolean create(String name, ObjectContent content) throws IOException {
-Service service = call();
-String[] parts = name.split("/");
-ArchiveObject object = parts.length == 3 && List.of("full", "changes").contains(parts[1])
-? ArchiveObject.parse(parts[0], ArchiveObject.Kind.valueOf(parts[1].toUpperCase(Locale.ROOT)), parts[2]) : null;
-if (object != null && object.keys() == 0 && world.requiresKey) { throw new AssertionError("plain text in an encrypted archive: " + name); }
-Stored stored = new Stored(content.ranges().open(0, content.bytes()).readAllBytes(), object, member.step.at(object == null ? 0 : object.to().index()), member.cluster, world.millis());
-switch (service) {
-case FULL -> {}
-case LOSES_ANSWERS -> put(name, stored);
-case WRITES_LATE -> world.after(world.chance.between(1, 3_000), () -> put(name, stored));
-default -> { return service == Service.DROPS_WRITES || put(name, stored); }
-}
-throw new ArchiveException("the write has failed");
-}
+        @Override
+        public boolean create(String name, ObjectContent content) throws IOException {
+            Service service = call();
+            String[] parts = name.split("/");
+            ArchiveObject object =
+                    parts.length == 3 && List.of("full", "changes").contains(parts[1])
+                            ? ArchiveObject.parse(
+                                    parts[0], ArchiveObject.Kind.valueOf(parts[1].toUpperCase(Locale.ROOT)), parts[2])
+                            : null;
+            if (object != null && object.keys() == 0 && world.requiresKey) {
+                throw new AssertionError("plain text in an encrypted archive: " + name);
+            }
+            Stored stored = new Stored(
+                    content.ranges().open(0, content.bytes()).readAllBytes(),
+                    object,
+                    member.step.at(object == null ? 0 : object.to().index()),
+                    member.cluster,
+                    world.millis());
+            switch (service) {
+                case FULL -> {}
+                case LOSES_ANSWERS -> put(name, stored);
+                case WRITES_LATE -> world.after(world.chance.between(1, 3_000), () -> put(name, stored));
+                default -> {
+                    return service == Service.DROPS_WRITES || put(name, stored);
+                }
+            }
+            throw new ArchiveException("the write has failed");
+        }
 
-private boolean put(String name, Stored stored) {
-world.trace("member " + member.host.number + " writes " + name);
-if (name.contains("/full/")) { member.cluster.firstFullMillis = Math.min(member.cluster.firstFullMillis, world.millis()); }
-return objects.putIfAbsent(name, stored) == null;
-}
+        private boolean put(String name, Stored stored) {
+            world.trace("member " + member.host.number + " writes " + name);
+            if (name.contains("/full/")) {
+                member.cluster.firstFullMillis = Math.min(member.cluster.firstFullMillis, world.millis());
+            }
+            return objects.putIfAbsent(name, stored) == null;
+        }
 
-@Override public @Nullable InputStream read(String name) { throw new AssertionError("a server needs no permission to read " + name); }
+        @Override
+        public @Nullable InputStream read(String name) {
+            throw new AssertionError("a server needs no permission to read " + name);
+        }
 
-@Override public void list(String folder, String after, Visitor visitor) throws IOException {
-SimulatedBucket.this.list(folder, after, visitor, call() == Service.LISTS_LATE ? world.millis() - 2_000 : Long.MAX_VALUE);
-}
+        @Override
+        public void list(String folder, String after, Visitor visitor) throws IOException {
+            SimulatedBucket.this.list(
+                    folder, after, visitor, call() == Service.LISTS_LATE ? world.millis() - 2_000 : Long.MAX_VALUE);
+        }
 
-@Override public void delete(String name) throws IOException {
-call();
-world.trace("member " + member.host.number + " deletes " + name);
-objects.remove(name);
-}
+        @Override
+        public void delete(String name) throws IOException {
+            call();
+            world.trace("member " + member.host.number + " deletes " + name);
+            objects.remove(name);
+        }
 
-@Override public void close() {}
-}
+        @Override
+        public void close() {}
+    }
 }

@@ -1,6 +1,7 @@
 package io.jangada.backup.write;
 
 import io.jangada.api.StateSnapshot;
+import io.jangada.backup.format.ParentLink;
 import io.jangada.core.model.HardState;
 import io.jangada.core.model.LogBase;
 import io.jangada.core.model.MemberInfo;
@@ -27,97 +28,129 @@ import org.jspecify.annotations.Nullable;
 
 /** The machines of one simulated cluster. */
 final class SimulatedCluster {
-final ArchiveSimulation world;
-final long id;
-final List<Host> hosts = new ArrayList<>();
-boolean isDrill;
-long firstFullMillis = Long.MAX_VALUE;
+    final ArchiveSimulation world;
+    final long id;
+    final List<Host> hosts = new ArrayList<>();
+    boolean isDrill;
+    long firstFullMillis = Long.MAX_VALUE;
 
-/** The durable state of a store. The node applies later entries again after a restart. */
-record Flushed(long index, long term, byte[] state) implements StateSnapshot {
-@Override public void writeTo(OutputStream out) throws IOException { out.write(state); }
+    /** The durable state of a store. The node applies later entries again after a restart. */
+    record Flushed(long index, long term, byte[] state) implements StateSnapshot {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            out.write(state);
+        }
 
-@Override public void close() {}
+        @Override
+        public void close() {}
 
-static Flushed of(KeyValueStore store) throws IOException {
-ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-store.flush();
-try (BackupState state = store.backup()) { state.writeTo(bytes); }
-return new Flushed(store.lastApplied(), store.lastAppliedTerm(), bytes.toByteArray());
-}
-}
+        static Flushed of(KeyValueStore store) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            store.flush();
+            try (BackupState state = store.backup()) {
+                state.writeTo(bytes);
+            }
+            return new Flushed(store.lastApplied(), store.lastAppliedTerm(), bytes.toByteArray());
+        }
+    }
 
-/** A machine, with all that outlasts its process. */
-final class Host {
-final int number = hosts.size() + 1;
-SimDisk log = new SimDisk("log");
-SimDisk buffer = new SimDisk("buffer");
-@Nullable Flushed flushed;
-@Nullable SimulatedMember process;
-SimulatedBucket.Service service = SimulatedBucket.Service.NORMAL;
-long clockOffsetMillis;
-boolean isolated;
-boolean forgetsKey;
+    /** A machine, with all that outlasts its process. */
+    final class Host {
+        final int number = hosts.size() + 1;
+        SimDisk log = new SimDisk("log");
+        SimDisk buffer = new SimDisk("buffer");
 
-void start() throws IOException {
-if (process == null && hosts.contains(this)) {
-world.trace("member " + number + " starts");
-process = new SimulatedMember(SimulatedCluster.this, this);
-running().forEach(one -> running().forEach(one::connect));
-}
-}
+        @Nullable
+        Flushed flushed;
 
-void kill() {
-if (process != null) {
-world.trace("member " + number + " ends");
-process.alive = false;
-process = null;
-log.kill();
-buffer.kill();
-}
-}
-}
+        @Nullable
+        SimulatedMember process;
 
-SimulatedCluster(ArchiveSimulation world, long id, int size) {
-this.world = world; this.id = id;
-while (hosts.size() < size) { hosts.add(new Host()); }
-}
+        SimulatedBucket.Service service = SimulatedBucket.Service.NORMAL;
+        long clockOffsetMillis;
+        boolean isolated;
+        boolean forgetsKey;
 
-Membership founders() {
-Map<NodeId, MemberInfo> voters = new TreeMap<>();
-hosts.forEach(host -> voters.put(NodeId.of(host.number), MemberInfo.at("member" + host.number + ":1")));
-return Membership.ofVoters(voters);
-}
+        void start() throws IOException {
+            if (process == null && hosts.contains(this)) {
+                world.trace("member " + number + " starts");
+                process = new SimulatedMember(SimulatedCluster.this, this);
+                running().forEach(one -> running().forEach(one::connect));
+            }
+        }
 
-List<SimulatedMember> running() { return hosts.stream().flatMap(host -> Stream.ofNullable(host.process)).toList(); }
+        void kill() {
+            if (process != null) {
+                world.trace("member " + number + " ends");
+                process.alive = false;
+                process = null;
+                log.kill();
+                buffer.kill();
+            }
+        }
+    }
 
-Optional<SimulatedMember> leader() { return running().stream().filter(member -> member.facts().leads()).findFirst(); }
+    SimulatedCluster(ArchiveSimulation world, long id, int size) {
+        this.world = world;
+        this.id = id;
+        while (hosts.size() < size) {
+            hosts.add(new Host());
+        }
+    }
 
-void start() throws IOException { for (Host host : hosts) { host.start(); } }
+    Membership founders() {
+        Map<NodeId, MemberInfo> voters = new TreeMap<>();
+        hosts.forEach(host -> voters.put(NodeId.of(host.number), MemberInfo.at("member" + host.number + ":1")));
+        return Membership.ofVoters(voters);
+    }
 
-void destroy() { hosts.forEach(Host::kill); hosts.clear(); }
+    List<SimulatedMember> running() {
+        return hosts.stream().flatMap(host -> Stream.ofNullable(host.process)).toList();
+    }
 
-/** Returns stopped machines with images of the current disks. */
-SimulatedCluster image() {
-SimulatedCluster image = new SimulatedCluster(world, id, hosts.size());
-for (Host host : hosts) {
-Host copy = image.hosts.get(host.number - 1);
-copy.log = host.log.copy();
-copy.buffer = host.buffer.copy();
-copy.flushed = host.flushed;
-copy.clockOffsetMillis = host.clockOffsetMillis;
-}
-return image;
-}
+    Optional<SimulatedMember> leader() {
+        return running().stream().filter(member -> member.facts().leads()).findFirst();
+    }
 
-/** Gives all machines a restored state. */
-void restore(Flushed state) throws IOException {
-for (Host host : hosts) {
-try (SegmentedLog log = SimulatedMember.openLog(this, host); SnapshotFiles files = SnapshotFiles.open(log, SnapshotOptions.DEFAULT)) {
-files.take(state.index(), state.term(), new MembershipAt(0, founders()), state);
-log.write(new WriteBatch(1, new HardState(state.term(), NodeId.NONE), new LogBase(state.index(), state.term(), true), WriteBatch.KEEP_ALL, List.of()));
-log.sync();
-}
-}
-}
+    void start() throws IOException {
+        for (Host host : hosts) {
+            host.start();
+        }
+    }
+
+    void destroy() {
+        hosts.forEach(Host::kill);
+        hosts.clear();
+    }
+
+    /** Returns stopped machines with images of the current disks. */
+    SimulatedCluster image() {
+        SimulatedCluster image = new SimulatedCluster(world, id, hosts.size());
+        for (Host host : hosts) {
+            Host copy = image.hosts.get(host.number - 1);
+            copy.log = host.log.copy();
+            copy.buffer = host.buffer.copy();
+            copy.flushed = host.flushed;
+            copy.clockOffsetMillis = host.clockOffsetMillis;
+        }
+        return image;
+    }
+
+    /** Gives all machines a restored state. */
+    void restore(Flushed state, ParentLink parent) throws IOException {
+        for (Host host : hosts) {
+            try (SegmentedLog log = SimulatedMember.openLog(this, host);
+                    SnapshotFiles files = SnapshotFiles.open(log, SnapshotOptions.DEFAULT)) {
+                files.take(state.index(), state.term(), new MembershipAt(0, founders()), state);
+                log.write(new WriteBatch(
+                        1,
+                        new HardState(state.term(), NodeId.NONE),
+                        new LogBase(state.index(), state.term(), true),
+                        WriteBatch.KEEP_ALL,
+                        List.of()));
+                log.sync();
+                ArchiveMemory.writeParent(host.buffer, parent);
+            }
+        }
+    }
 }

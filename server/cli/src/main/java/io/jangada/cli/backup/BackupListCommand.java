@@ -1,6 +1,7 @@
 package io.jangada.cli.backup;
 
 import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ParentLink;
 import io.jangada.backup.read.ArchiveSpan;
 import io.jangada.backup.read.ArchiveTimeline;
 import io.jangada.backup.read.BackupArchive;
@@ -11,7 +12,9 @@ import io.jangada.server.command.VersionText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,18 +65,18 @@ public final class BackupListCommand implements Callable<Integer> {
             if (before != null) {
                 table.row("GAP", before.time().toString(), span.first().time().toString(), "-", "-", "-", "-");
             }
-            before = span.last();
+            before = timeline.endOf(span);
             long plain = span.objects().filter(object -> object.keys() == 0).count();
             table.row(
                     "restorable",
                     span.first().time().toString(),
-                    span.last().time().toString(),
+                    before.time().toString(),
                     span.first().revision() + " to " + span.last().revision(),
                     Integer.toString(span.fulls().size()),
                     StatusTable.size(timeline.bytesOf(span)),
                     plain == 0 ? "yes" : plain == span.objects().count() ? "no" : "partly");
         }
-        if (before != null && (isContinued || !timeline.isComplete())) {
+        if (before != null && !timeline.isComplete()) {
             table.row(
                     "GAP",
                     before.time().toString(),
@@ -84,6 +87,12 @@ public final class BackupListCommand implements Callable<Integer> {
                     "-");
         }
         table.lines().forEach(out::println);
+        timeline.parents().stream()
+                .collect(Collectors.toMap(ParentLink::parent, ParentLink::point, (older, newer) -> newer, TreeMap::new))
+                .forEach((parent, point) -> out.println("  Parent: " + parent + " at " + point + "."));
+        if (isContinued) {
+            out.println("  Another timeline continues it.");
+        }
         timeline.damage().forEach(problem -> out.println("  Damage: " + problem + "."));
         timeline.notes().forEach(note -> out.println("  Note: " + note + "."));
         out.println();

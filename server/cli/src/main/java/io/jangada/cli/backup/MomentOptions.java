@@ -18,17 +18,22 @@ public final class MomentOptions {
     @Option(names = "--revision", paramLabel = "REVISION", description = "The moment right after this revision.")
     private @Nullable Long revision;
 
-    public boolean isGiven() {
-        return time != null || revision != null;
-    }
+    @Option(names = "--index", paramLabel = "INDEX", description = "The exact moment that another restore has printed.")
+    private @Nullable Long index;
 
-    /** Returns whether the options mean the same moment whenever they are read. */
-    boolean isFixed() {
-        return revision != null || (time != null && time.contains(":"));
+    public boolean isGiven() {
+        return time != null || revision != null || index != null;
     }
 
     /** Returns the moment; the latest one if no option is given. */
     public RestoreGoal goal() {
+        if (index != null) {
+            if (time != null || revision != null || index < 1 || index == Long.MAX_VALUE) {
+                throw new ConfigException(
+                        "--index needs the number that a restore has printed, without --time and --revision.");
+            }
+            return RestoreGoal.ofIndex(index);
+        }
         if (time != null && revision != null) {
             throw new ConfigException("--time and --revision exclude each other. Give only one of them.");
         }
@@ -48,10 +53,5 @@ public final class MomentOptions {
         } catch (IllegalArgumentException e) {
             throw new ConfigException("Cannot use " + option + " '" + text + "': " + e.getMessage() + ".");
         }
-    }
-
-    @Override
-    public String toString() {
-        return time + " " + revision;
     }
 }

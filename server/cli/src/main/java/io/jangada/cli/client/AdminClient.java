@@ -5,6 +5,8 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.etcd.admin.AdminGrpc;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
+import io.jangada.etcd.admin.FullBackupRequest;
+import io.jangada.etcd.admin.FullBackupResponse;
 import io.jangada.etcd.admin.MemberState;
 import io.jangada.etcd.admin.StateRequest;
 import io.jangada.etcd.admin.StateResponse;
@@ -76,6 +78,14 @@ public final class AdminClient {
 
     private static boolean isId(String text) {
         return text.matches("[0-9a-fA-F]{1,16}");
+    }
+
+    /** Starts a full backup if the ticket is 0, and returns its progress. */
+    public FullBackupResponse fullBackup(long ticket) {
+        return call(
+                stub -> stub.fullBackup(
+                        FullBackupRequest.newBuilder().setTicket(ticket).build()),
+                "");
     }
 
     /** Changes the membership. */

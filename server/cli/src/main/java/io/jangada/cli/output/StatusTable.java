@@ -138,6 +138,7 @@ public final class StatusTable {
                 ? "content not known yet"
                 : "revision " + archive.getRevision() + ", newest moment " + time(archive.getNewestMomentMillis())
                         + ", full backup " + time(archive.getNewestFullMillis());
+        content += archive.getGaps() == 0 ? "" : ", but earlier moments are missing (see 'jangada backup list')";
         String problem = archive.getProblem().isEmpty() && archive.getLate()
                 ? "the store is slow or does not answer, or the members do not share it"
                 : archive.getProblem();

@@ -8,6 +8,7 @@ import io.jangada.api.RaftNode;
 import io.jangada.api.error.ChangeRefusedException;
 import io.jangada.api.error.TransferFailedException;
 import io.jangada.backup.write.ArchiveStatus;
+import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipChange;
@@ -18,6 +19,8 @@ import io.jangada.etcd.admin.Archive;
 import io.jangada.etcd.admin.ChangeRequest;
 import io.jangada.etcd.admin.ChangeResponse;
 import io.jangada.etcd.admin.Disk;
+import io.jangada.etcd.admin.FullBackupRequest;
+import io.jangada.etcd.admin.FullBackupResponse;
 import io.jangada.etcd.admin.MemberState;
 import io.jangada.etcd.admin.Membership;
 import io.jangada.etcd.admin.Progress;
@@ -46,12 +49,13 @@ import io.jangada.server.config.ProductVersion;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ExplainedException;
 import io.jangada.server.net.MembershipErrors;
+import io.jangada.server.net.ServerError;
+import io.jangada.server.net.ServerException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +74,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private final KeyUsage usage;
     private final KeyValueStore store;
     private final IndexQuota quota;
-    private final @Nullable Supplier<ArchiveStatus> archive;
+    private final @Nullable ArchiveThreads archive;
 
     AdminService(Backend backend, EtcdHeaders headers, ServerLimits limits, KeyUsage usage) {
         this.node = backend.node();
@@ -98,7 +102,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         RaftStatus raft = status.raft();
         StateResponse.Builder state = StateResponse.newBuilder();
         if (archive != null) {
-            state.setArchive(describe(archive.get()));
+            state.setArchive(describe(archive.status()));
         }
         return state.setHeader(headers.at(0, status))
                 .setRole(clusterView.isLearner() ? "LEARNER" : raft.role().name())
@@ -116,6 +120,26 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .build();
     }
 
+    @Override
+    public void fullBackup(FullBackupRequest request, StreamObserver<FullBackupResponse> observer) {
+        UnaryCall<FullBackupResponse> call = UnaryCall.begin("full backup", observer, limits);
+        asRoot.run(call, () -> {
+            if (!node.status().raft().leads()) {
+                throw new ServerException(ServerError.NOT_LEADER);
+            }
+            if (archive == null) {
+                throw new ExplainedException(Status.FAILED_PRECONDITION.withDescription(
+                        "etcdserver: the leader has no archive. Set backup-url, or use 'jangada snapshot save'"));
+            }
+            long ticket = archive.requestFullBackup(request.getTicket());
+            call.reply(() -> FullBackupResponse.newBuilder()
+                    .setTicket(ticket)
+                    .setDone(archive.hasFullBackup(ticket))
+                    .setArchive(describe(archive.status()))
+                    .build());
+        });
+    }
+
     private static Archive describe(ArchiveStatus archive) {
         return Archive.newBuilder()
                 .setRevision(archive.revision())
@@ -124,6 +148,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .setLagMillis(archive.lagMillis())
                 .setLate(archive.isLate())
                 .setProblem(archive.problem())
+                .setGaps(archive.gaps())
                 .build();
     }
 

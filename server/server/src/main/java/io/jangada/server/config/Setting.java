@@ -178,7 +178,8 @@ public enum Setting {
     BACKUP_INTERVAL("backup-interval", "TIME", "10s", "Time within which a change is in the archive."),
     BACKUP_FULL_INTERVAL("backup-full-interval", "TIME", "24h", "Time between two full backups in the archive."),
     BACKUP_RETENTION("backup-retention", "TIME", "7d", "Time for which the archive keeps each moment; 0 keeps all."),
-    BACKUP_PUBLIC_KEY("backup-public-key", "KEYS", "", "Public keys of age for which the archive is encrypted."),
+    BACKUP_PUBLIC_KEY(
+            "backup-public-key", "KEYS", "", "Public keys of age for which the archive is encrypted; none ends that."),
     BACKUP_BUFFER_BYTES(
             "backup-buffer-bytes", "BYTES", "1073741824", "Disk space for changes that wait for the archive."),
     DISK_RESERVE(

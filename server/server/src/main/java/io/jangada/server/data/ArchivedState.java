@@ -5,15 +5,19 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.api.ClusterId;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.RecordedHashes;
 import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.read.ArchiveReplay;
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.ReplayReport;
 import io.jangada.backup.read.RestorePlan;
+import io.jangada.backup.write.ArchiveMemory;
 import io.jangada.core.model.NodeId;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.StateSummary;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,17 +41,18 @@ public final class ArchivedState implements RestoreSource {
         try (ArchiveReplay replay = new ArchiveReplay(archive, plan.timeline(), scratch, report)) {
             replay.runTo(plan.goal());
             reached = replay.position();
-            // The identity of the new cluster depends on this header, so members with different states cannot form one.
-            TimelineName name = plan.timeline().name();
-            BackupHeader header = new BackupHeader(
-                    new ClusterId(name.cluster()),
-                    NodeId.NONE,
-                    replay.position().index(),
-                    ArchiveReplay.TERM,
-                    replay.position().revision(),
-                    name.createdMillis());
             long keys = replay.store().keyCount();
             try (BackupState state = replay.state()) {
+                // The identity of the new cluster depends on this header, so members with different states cannot form
+                // one.
+                TimelineName name = plan.timeline().name();
+                BackupHeader header = new BackupHeader(
+                        new ClusterId(name.cluster()),
+                        NodeId.NONE,
+                        replay.position().index(),
+                        ArchiveReplay.TERM,
+                        replay.position().revision(),
+                        name.createdMillis() ^ RecordedHashes.ofState(state));
                 MemoryNeed.Sum memory = new MemoryNeed.Sum();
                 report.progress("Writing the data folder", 0, 2);
                 state.forEachRecord(memory::add);
@@ -60,6 +65,13 @@ public final class ArchivedState implements RestoreSource {
         } catch (EngineException e) {
             throw new IOException(FileErrors.explained(String.valueOf(e.getMessage()), e), e);
         }
+    }
+
+    @Override
+    public void recordOrigin(Path folder) throws IOException {
+        ArchiveMemory.writeParent(
+                RealDisk.open(folder.resolve(ServerConfig.ARCHIVE_BUFFER)),
+                plan.timeline().linkTo(reached()));
     }
 
     /** Returns the moment that {@link #restore} has reached. */

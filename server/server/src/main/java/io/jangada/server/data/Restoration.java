@@ -148,6 +148,7 @@ public final class Restoration {
         if (bump.isNone()) {
             new RestoreMark(folder.path()).write();
         }
+        backup.recordOrigin(folder.path());
         Identity self = identity[0];
         new IdentityFile(folder.path()).write(self);
         Path parent = folder.path().toAbsolutePath().getParent();
@@ -188,6 +189,7 @@ public final class Restoration {
         FolderTree.delete(folder.path().resolve("MEMBER.tmp"));
         FolderTree.delete(new RestoreMark(folder.path()).file());
         FolderTree.delete(folder.log());
+        FolderTree.delete(folder.path().resolve(ServerConfig.ARCHIVE_BUFFER));
         FolderTree.delete(folder.path().resolve(STAGING));
         if (!locked) {
             FolderTree.delete(folder.path().resolve(LOCK));

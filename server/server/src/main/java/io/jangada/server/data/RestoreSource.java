@@ -11,4 +11,7 @@ public interface RestoreSource {
      * @param scratch a folder for temporary files
      */
     BackupInfo restore(Path scratch, BackupInfo.Target target) throws IOException;
+
+    /** Records in a restored data folder where its state has come from, if the server needs that. */
+    default void recordOrigin(Path folder) throws IOException {}
 }

@@ -41,7 +41,7 @@ record ServerMetrics(Backend backend, MetricsText text) {
         writeDisk(status.disk());
         writeLimits(backend.budget());
         if (backend.archive() != null) {
-            writeArchive(backend.archive().get());
+            writeArchive(backend.archive().status());
         }
         expiries.forEach((connections, expiry) -> text.gauge(
                 "jangada_certificate_expiry_seconds",
@@ -103,7 +103,10 @@ record ServerMetrics(Backend backend, MetricsText text) {
                 "",
                 "1 if the last attempt to use the archive has failed",
                 !archive.problem().isEmpty());
-        text.counter("jangada_backup_gaps_total", "Gaps in the archive that this member has seen", archive.gaps());
+        text.counter(
+                "jangada_backup_gaps_total",
+                "Gaps, lost objects and jumps of the clock that this member has seen",
+                archive.gaps());
     }
 
     private void writeDisk(DiskStatus disk) {

@@ -1,7 +1,7 @@
 package io.jangada.server.api.call;
 
 import io.jangada.api.RaftNode;
-import io.jangada.backup.write.ArchiveStatus;
+import io.jangada.backup.write.ArchiveThreads;
 import io.jangada.core.config.Timing;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.KvResponse;
@@ -15,7 +15,6 @@ import io.jangada.server.cluster.MembershipRequests;
 import io.jangada.server.config.ServerLimits;
 import io.jangada.server.net.ClientBudget;
 import java.time.Instant;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,5 +38,5 @@ public record Backend(
         Timing timing,
         Instant restoredAt,
         int keptSnapshots,
-        @Nullable Supplier<ArchiveStatus> archive)
+        @Nullable ArchiveThreads archive)
         implements LocalMember {}

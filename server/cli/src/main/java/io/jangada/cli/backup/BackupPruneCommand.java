@@ -1,0 +1,72 @@
+package io.jangada.cli.backup;
+
+import io.jangada.backup.read.ArchiveTimeline;
+import io.jangada.backup.read.BackupArchive;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.DiskRoom;
+import io.jangada.backup.store.ObjectStore;
+import io.jangada.cli.output.ProgressLines;
+import io.jangada.server.command.ExitCode;
+import io.jangada.server.command.VersionText;
+import io.jangada.server.config.ConfigException;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code jangada backup prune}. */
+@Command(
+        name = "prune",
+        mixinStandardHelpOptions = true,
+        versionProvider = VersionText.class,
+        description = "Deletes the old timeline that --timeline names. It needs no key.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:success",
+            "1:the timeline is needed, --yes is missing, or the store has failed",
+            "2:the command line is wrong"
+        })
+public final class BackupPruneCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "URL", description = "The backup-url of the servers.")
+    private String url = "";
+
+    @Mixin
+    private ArchiveOptions options = new ArchiveOptions();
+
+    @Option(names = "--yes", description = "Delete it. Without this option, the command only describes the timeline.")
+    private boolean confirmed;
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        if (options.timelineName().isEmpty()) {
+            throw new ConfigException(
+                    "The timeline is missing. Add --timeline; 'jangada backup list' shows the names.");
+        }
+        try (BackupArchive archive = options.open(url);
+                ObjectStore objects = archive.url().open(DiskRoom.ANY)) {
+            ArchiveTimeline timeline = archive.named(options.timelineName());
+            String text = "the timeline " + timeline.name() + ", which ends at " + timeline.end();
+            if (!timeline.spans().isEmpty()
+                    && archive.timelines().stream()
+                            .noneMatch(other ->
+                                    !other.equals(timeline) && other.isComplete() && !archive.isContinued(other))) {
+                throw new ArchiveException("cannot delete " + text + ": no other one has a latest moment that can be"
+                        + " restored. Name another timeline, or delete its folder yourself");
+            }
+            if (!confirmed) {
+                throw new ArchiveException("nothing was deleted. Add --yes to delete " + text);
+            }
+            timeline.delete(objects, new ProgressLines(spec.commandLine().getErr()));
+            spec.commandLine().getOut().println("Deleted " + text + ".");
+            return ExitCode.OK;
+        } catch (IOException e) {
+            throw ArchiveSession.failure(e);
+        }
+    }
+}
