@@ -437,6 +437,9 @@
               <jangada.long>${jangada.long}</jangada.long>
               <jangada.password.rounds>5000</jangada.password.rounds>
             </systemPropertyVariables>
+            <environmentVariables>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
             <argLine>-Xmx1g -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true ${jangada.test.jit} ${jangada.test.args}</argLine>
             <includes>
               <include>**/*Test.java</include>

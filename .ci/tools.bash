@@ -53,6 +53,7 @@ install_test_tools() {
     install_debian javac=openjdk-17-jdk-headless mvn=maven openssl=openssl etcd=etcd-server etcdctl=etcd-client \
         ip=iproute2 strace=strace etcd3=python3-etcd3 etcd3gw=python3-etcd3gw age=age zstd=zstd
     install_conda minio minio-server 2025.01.20.14.49.07
+    install_conda rclone rclone 1.73.3
     JAVA_HOME=$(jdk_17)
     [ -n "$JAVA_HOME" ] || { echo "There is no JDK 17 under /usr/lib/jvm. Install openjdk-17-jdk-headless."; exit 1; }
     export JAVA_HOME

@@ -9,10 +9,13 @@ module io.jangada.backup {
     requires static com.exceptionfactory.jagged.framework;
     requires static com.exceptionfactory.jagged.x25519;
     requires static com.github.luben.zstd_jni;
+    requires static software.amazon.awssdk.auth;
     requires static software.amazon.awssdk.awscore;
     requires static software.amazon.awssdk.core;
     requires static software.amazon.awssdk.http;
     requires static software.amazon.awssdk.http.urlconnection;
+    requires static software.amazon.awssdk.identity.spi;
+    requires static software.amazon.awssdk.profiles;
     requires static software.amazon.awssdk.regions;
     requires static software.amazon.awssdk.services.s3;
     requires static software.amazon.awssdk.utils;

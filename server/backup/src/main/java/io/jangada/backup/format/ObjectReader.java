@@ -3,6 +3,8 @@ package io.jangada.backup.format;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.jangada.api.internal.SafeText;
 import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.ArrayInput;
+import io.jangada.backup.store.ObjectDownloads;
 import io.jangada.backup.store.ObjectStore;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -10,17 +12,28 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the content of objects. It tells damage from a failure of the store. */
-public record ObjectReader(ObjectStore store, ArchiveKeys keys) {
+public record ObjectReader(ObjectDownloads downloads, ArchiveKeys keys) {
     private static final int BUFFER_BYTES = 128 << 10;
 
     /** Reads the data after the header. */
     @FunctionalInterface
     public interface Reading<T> {
         T from(DataInputStream data) throws IOException;
+    }
+
+    public ObjectStore store() {
+        return downloads.store();
+    }
+
+    /** Announces the objects that are read next, in order, so that their downloads overlap. */
+    public void expect(List<ArchiveObject> objects) {
+        downloads.expect(objects.stream().map(ArchiveObject::path).iterator());
     }
 
     /**
@@ -31,24 +44,20 @@ public record ObjectReader(ObjectStore store, ArchiveKeys keys) {
      * @throws DamagedObjectException if the object is damaged, even if the reader has failed because of that
      */
     public <T> T read(ArchiveObject object, LongConsumer progress, Reading<T> reading) throws IOException {
-        try (InputStream stored = store.read(object.path())) {
-            if (stored == null) {
-                throw new DamagedObjectException(object, "is missing");
-            }
-            try (DataInputStream data = open(object, new Source(object, stored, progress))) {
-                T result;
-                try {
-                    requireHeader(object, data);
-                    result = reading.from(data);
-                } catch (IOException | RuntimeException e) {
-                    if (!(e instanceof ArchiveException)) {
-                        data.transferTo(OutputStream.nullOutputStream());
-                    }
-                    throw e;
+        try (InputStream stored = downloads.open(object.path());
+                DataInputStream data = open(object, new Source(object, stored, progress))) {
+            T result;
+            try {
+                requireHeader(object, data);
+                result = reading.from(data);
+            } catch (IOException | RuntimeException e) {
+                if (!(e instanceof ArchiveException)) {
+                    data.transferTo(OutputStream.nullOutputStream());
                 }
-                data.transferTo(OutputStream.nullOutputStream());
-                return result;
+                throw e;
             }
+            data.transferTo(OutputStream.nullOutputStream());
+            return result;
         }
     }
 
@@ -89,18 +98,6 @@ public record ObjectReader(ObjectStore store, ArchiveKeys keys) {
         return new DamagedObjectException(object, "is incomplete or altered (" + failure.getMessage() + ")");
     }
 
-    /** A stream with a method only for arrays. */
-    private abstract static class ArrayInput extends InputStream {
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-        }
-
-        @Override
-        public abstract int read(byte[] target, int from, int length) throws IOException;
-    }
-
     /** The stored bytes. It fills each buffer, because the library of age takes a short read for the end. */
     private static final class Source extends ArrayInput {
         private final ArchiveObject object;
@@ -119,9 +116,8 @@ public record ObjectReader(ObjectStore store, ArchiveKeys keys) {
             int count;
             try {
                 count = stored.readNBytes(target, from, length);
-            } catch (IOException | RuntimeException e) {
-                throw new ArchiveException("cannot read the object " + object.path() + ": " + e.getMessage()
-                        + ". Check the store, and repeat the command");
+            } catch (NoSuchFileException e) {
+                throw new DamagedObjectException(object, "is missing");
             }
             position += count;
             progress.accept(position);

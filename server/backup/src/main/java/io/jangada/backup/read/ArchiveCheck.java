@@ -76,6 +76,7 @@ public final class ArchiveCheck implements AutoCloseable {
         List<ArchiveObject> all = span.objects()
                 .sorted(Comparator.comparingLong(object -> object.to().index()))
                 .toList();
+        archive.reader().expect(span.segments());
         for (int i = 0; i < all.size(); i++) {
             ArchiveObject object = all.get(i);
             report.progress("Verifying the objects since " + span.first().time(), i, all.size());

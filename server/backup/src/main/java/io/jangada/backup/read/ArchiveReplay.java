@@ -132,6 +132,7 @@ public final class ArchiveReplay implements AutoCloseable {
         List<ArchiveObject> needed = segments.stream()
                 .takeWhile(segment -> !goal.isReachedAt(segment.from()))
                 .toList();
+        archive.reader().expect(needed);
         for (int i = 0; i < needed.size(); i++) {
             progress("Replaying the changes", i, needed.size());
             ArchivePoint before = position;

@@ -7,6 +7,7 @@ import io.jangada.backup.format.TimelineName;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.backup.store.DiskRoom;
+import io.jangada.backup.store.ObjectDownloads;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public final class BackupArchive implements AutoCloseable {
             if (timelines.isEmpty()) {
                 throw new ArchiveException("there are no backups at " + url + ". Name the backup-url of the servers");
             }
-            return new BackupArchive(url, new ObjectReader(objects, keys), timelines);
+            return new BackupArchive(url, new ObjectReader(ObjectDownloads.parallel(objects), keys), timelines);
         } catch (Throwable e) {
             objects.close();
             throw e;
@@ -147,6 +148,6 @@ public final class BackupArchive implements AutoCloseable {
 
     @Override
     public void close() {
-        reader.store().close();
+        reader.downloads().close();
     }
 }

@@ -23,7 +23,7 @@ public record ObjectContent(long bytes, Ranges ranges) {
         return new ObjectContent(file.size(), (from, length) -> new FileRange(file, from, from + length));
     }
 
-    private static final class FileRange extends InputStream {
+    private static final class FileRange extends ArrayInput {
         private final FileChannel file;
         private final long end;
         private long position;
@@ -32,12 +32,6 @@ public record ObjectContent(long bytes, Ranges ranges) {
             this.file = file;
             this.position = position;
             this.end = end;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
         }
 
         @Override

@@ -16,9 +16,15 @@ public interface ObjectStore extends AutoCloseable {
      */
     boolean create(String name, ObjectContent content) throws IOException;
 
-    /** Opens an object. Returns null if there is none with this name. */
+    /** Opens an object. Returns null if there is none with this name. The stream throws if its connection breaks. */
     @Nullable
     InputStream read(String name) throws IOException;
+
+    /** Opens an object without its first bytes. */
+    default @Nullable InputStream read(String name, long offset) throws IOException {
+        InputStream in = read(name);
+        return in == null ? null : ArrayInput.skipping(in, offset);
+    }
 
     /**
      * Visits the objects and subfolders of a folder in the order of their names, page by page.

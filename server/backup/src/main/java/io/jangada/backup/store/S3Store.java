@@ -1,5 +1,6 @@
 package io.jangada.backup.store;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,13 +13,16 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
@@ -27,9 +31,11 @@ import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.StringUtils;
 
 /** Objects in a bucket of AWS S3 or of a compatible store. The SDK finds the credentials, and repeats failed calls. */
 final class S3Store implements ObjectStore {
@@ -44,6 +50,8 @@ final class S3Store implements ObjectStore {
     private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
     private static final int NOT_IMPLEMENTED = 501;
+    private static final int PAGE_ATTEMPTS = 3;
+    private static final String UNSUPPORTED = ".*(NotImplemented|NotSupported|Unsupported).*|Invalid(Argument|Request)";
 
     private final S3Client client;
     private final String bucket;
@@ -63,7 +71,11 @@ final class S3Store implements ObjectStore {
     static ObjectStore open(String bucket, String prefix) throws IOException {
         String url = "s3://" + bucket + "/" + prefix.replaceFirst("/$", "");
         URI endpoint;
-        try (S3Client probe = builder().build()) {
+        AwsSettings settings;
+        // By default, Java keeps only five idle connections, so parallel downloads would repeat their handshakes.
+        System.getProperties().putIfAbsent("http.maxConnections", String.valueOf(ObjectDownloads.AHEAD_OBJECTS));
+        try (S3Client probe = builder(null).build()) {
+            settings = new AwsSettings();
             endpoint = probe.serviceClientConfiguration().endpointOverride().orElse(null);
         } catch (RuntimeException e) {
             throw S3Errors.wrongSettings(url);
@@ -71,19 +83,20 @@ final class S3Store implements ObjectStore {
         if (endpoint != null && (endpoint.getHost() == null || endpoint.getRawUserInfo() != null)) {
             throw S3Errors.wrongSettings(url);
         }
-        // Few other stores have a DNS name for each bucket.
-        S3Client client = builder()
-                .forcePathStyle(endpoint != null)
+        S3Client client = builder(settings.authorities())
+                .credentialsProvider(settings.role())
+                .forcePathStyle(settings.usesPathStyle(endpoint != null))
                 .crossRegionAccessEnabled(endpoint == null)
                 .build();
         return new S3Store(client, bucket, prefix, new S3Errors(url + (endpoint == null ? "" : " at " + endpoint)));
     }
 
     /** Many compatible stores reject the newer checksums and the chunked encoding. All of them check MD5. */
-    private static S3ClientBuilder builder() {
+    private static S3ClientBuilder builder(@Nullable TlsTrustManagersProvider authorities) {
         return S3Client.builder()
                 .region(region())
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .tlsTrustManagersProvider(authorities)
                         .connectionTimeout(CONNECT_LIMIT)
                         .socketTimeout(SILENCE_LIMIT))
                 .overrideConfiguration(calls -> calls.apiCallAttemptTimeout(ATTEMPT_LIMIT))
@@ -104,11 +117,11 @@ final class S3Store implements ObjectStore {
 
     @Override
     public boolean create(String name, ObjectContent content) throws IOException {
-        return create(name, content, CONFLICT_ATTEMPTS);
+        return create(name, content, ifNoneMatch, CONFLICT_ATTEMPTS);
     }
 
-    private boolean create(String name, ObjectContent content, int attempts) throws IOException {
-        String condition = ifNoneMatch;
+    private boolean create(String name, ObjectContent content, @Nullable String condition, int attempts)
+            throws IOException {
         try {
             if (content.bytes() <= MIN_PART_BYTES) {
                 String md5 = md5(content, 0, content.bytes());
@@ -127,14 +140,16 @@ final class S3Store implements ObjectStore {
             if (status == PRECONDITION_FAILED) {
                 return false;
             }
-            if (status == NOT_IMPLEMENTED && condition != null) {
+            if (condition != null
+                    && (status == NOT_IMPLEMENTED || S3Errors.codeOf(e).matches(UNSUPPORTED))) {
                 // The name of a backup determines its content, so replacing one does no harm.
+                boolean created = create(name, content, null, attempts);
                 ifNoneMatch = null;
-                return create(name, content, attempts);
+                return created;
             }
             if (status == CONFLICT && attempts > 1) {
                 // Another write of this name was in progress. S3 demands a new upload of all parts.
-                return create(name, content, attempts - 1);
+                return create(name, content, condition, attempts - 1);
             }
             throw errors.of("write to", e);
         }
@@ -199,8 +214,16 @@ final class S3Store implements ObjectStore {
 
     @Override
     public @Nullable InputStream read(String name) throws IOException {
+        return read(name, 0);
+    }
+
+    @Override
+    public @Nullable InputStream read(String name, long offset) throws IOException {
         try {
-            return client.getObject(get -> get.bucket(bucket).key(prefix + name));
+            ResponseInputStream<GetObjectResponse> in = client.getObject(
+                    get -> get.bucket(bucket).key(prefix + name).range(offset == 0 ? null : "bytes=" + offset + "-"));
+            // A server may ignore the range (RFC 9110, §14.2).
+            return ArrayInput.skipping(new WholeBody(in), in.response().contentRange() == null ? offset : 0);
         } catch (NoSuchKeyException e) {
             return null;
         } catch (RuntimeException e) {
@@ -211,30 +234,51 @@ final class S3Store implements ObjectStore {
     @Override
     public void list(String folder, String after, Visitor visitor) throws IOException {
         String start = prefix + folder;
+        String previous = "";
         ListObjectsV2Response page = null;
         do {
-            page = page(start, after, page == null ? null : page.nextContinuationToken());
-            SortedMap<String, Long> found = new TreeMap<>();
+            page = page(start, after, page == null ? null : page.nextContinuationToken(), PAGE_ATTEMPTS);
+            NavigableMap<String, Long> found = new TreeMap<>();
             page.contents().forEach(object -> found.put(object.key(), object.size()));
             page.commonPrefixes().forEach(subfolder -> found.put(subfolder.prefix(), 0L));
-            // Consoles create an empty object for a folder.
-            found.remove(start);
+            // Some stores ignore start-after, and consoles create an empty object for a folder.
+            found.headMap(start + after, true).clear();
+            found.remove(previous);
+            if (found.lowerKey(previous) != null
+                    || (Boolean.TRUE.equals(page.isTruncated()) && StringUtils.isEmpty(page.nextContinuationToken()))) {
+                throw new ArchiveException("cannot list the archive " + errors.place() + ": its pages are incomplete"
+                        + " or not sorted. Use a store and a type of bucket with a sorted ListObjectsV2");
+            }
+            previous = found.isEmpty() ? previous : found.lastKey();
             for (Map.Entry<String, Long> entry : found.entrySet()) {
                 if (!visitor.visit(entry.getKey().substring(start.length()), entry.getValue())) {
                     return;
                 }
             }
-        } while (page.nextContinuationToken() != null);
+        } while (!StringUtils.isEmpty(page.nextContinuationToken()));
     }
 
-    private ListObjectsV2Response page(String start, String after, @Nullable String token) throws IOException {
+    private ListObjectsV2Response page(String start, String after, @Nullable String token, int attempts)
+            throws IOException {
         try {
-            return client.listObjectsV2(list -> list.bucket(bucket)
+            ListObjectsV2Response page = client.listObjectsV2(list -> list.bucket(bucket)
                     .prefix(start)
                     .delimiter("/")
                     .startAfter(after.isEmpty() ? null : start + after)
                     .continuationToken(token));
+            if (page.isTruncated() == null && page.name() == null) {
+                // The SDK takes a connection that closes after the headers for an empty last page.
+                throw SdkClientException.builder()
+                        .cause(new EOFException("the answer has no listing"))
+                        .numAttempts(1)
+                        .build();
+            }
+            return page;
         } catch (RuntimeException e) {
+            // The SDK takes a truncated answer for invalid XML, and does not repeat the request.
+            if (attempts > 1 && e instanceof SdkClientException failed && Objects.equals(failed.numAttempts(), 1)) {
+                return page(start, after, token, attempts - 1);
+            }
             throw errors.of("list", e);
         }
     }
@@ -244,12 +288,43 @@ final class S3Store implements ObjectStore {
         try {
             client.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
         } catch (RuntimeException e) {
-            throw errors.of("delete from", e);
+            // Unlike AWS, some stores report a missing object.
+            if (!S3Errors.codeOf(e).equals("NoSuchKey")) {
+                throw errors.of("delete from", e);
+            }
         }
     }
 
     @Override
     public void close() {
         client.close();
+    }
+
+    /** The body of an answer. The HTTP client of Java reports a closed connection as its regular end. */
+    private static final class WholeBody extends ArrayInput {
+        private final InputStream in;
+
+        /** Negative if the answer has no length. */
+        private long remaining;
+
+        WholeBody(ResponseInputStream<GetObjectResponse> in) {
+            this.in = in;
+            this.remaining = Objects.requireNonNullElse(in.response().contentLength(), -1L);
+        }
+
+        @Override
+        public int read(byte[] target, int from, int length) throws IOException {
+            int count = remaining == 0 ? -1 : in.read(target, from, length);
+            if (count < 0 && remaining > 0) {
+                throw new StoreUnreachableException("the connection has closed " + remaining + " bytes before the end");
+            }
+            remaining -= Math.max(0, count);
+            return count;
+        }
+
+        @Override
+        public void close() throws IOException {
+            in.close();
+        }
     }
 }
