@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Keys of age (age-encryption.org/v1): the public ones of a server, or the secret ones of a command. */
 public final class ArchiveKeys {
@@ -34,6 +35,9 @@ public final class ArchiveKeys {
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final List<String> keys;
+
+    /** Creating the readers takes longer than decrypting a segment. */
+    private @Nullable List<RecipientStanzaReader> readers;
 
     private ArchiveKeys(List<String> keys) {
         this.keys = keys;
@@ -102,11 +106,11 @@ public final class ArchiveKeys {
     }
 
     /** @param source must fill each buffer that it is given, unless it ends */
-    InputStream decrypt(ArchiveObject object, InputStream source) throws IOException {
+    synchronized InputStream decrypt(ArchiveObject object, InputStream source) throws IOException {
         if (keys.isEmpty()) {
             throw new ArchiveException("the archive is encrypted. Name the file with its secret key: --identity FILE");
         }
-        return Age.decrypt(keys, object, source);
+        return Age.decrypt(this, object, source);
     }
 
     /** Only this class loads the library. */
@@ -135,10 +139,13 @@ public final class ArchiveKeys {
             return readers;
         }
 
-        static InputStream decrypt(List<String> keys, ArchiveObject object, InputStream source) throws IOException {
+        static InputStream decrypt(ArchiveKeys secret, ArchiveObject object, InputStream source) throws IOException {
             try {
+                if (secret.readers == null) {
+                    secret.readers = readers(secret.keys);
+                }
                 return Channels.newInputStream(new StandardDecryptingChannelFactory()
-                        .newDecryptingChannel(Channels.newChannel(source), readers(keys)));
+                        .newDecryptingChannel(Channels.newChannel(source), secret.readers));
             } catch (UnsupportedRecipientStanzaException e) {
                 throw new DamagedObjectException(
                         object,

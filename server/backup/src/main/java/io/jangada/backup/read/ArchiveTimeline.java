@@ -3,6 +3,7 @@ package io.jangada.backup.read;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.internal.SafeText;
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ParentLink;
@@ -30,6 +31,7 @@ public final class ArchiveTimeline {
             Comparator.comparingLong(ArchivePoint::index).thenComparingLong(ArchivePoint::timeMillis);
 
     private final TimelineName name;
+    private final Clock clock;
     private final List<ArchiveSpan> spans = new ArrayList<>();
     private final List<String> damage = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -45,12 +47,13 @@ public final class ArchiveTimeline {
     /** The newest point in any name; null if the timeline is empty. */
     private @Nullable ArchivePoint end;
 
-    private ArchiveTimeline(TimelineName name) {
+    private ArchiveTimeline(TimelineName name, Clock clock) {
+        this.clock = clock;
         this.name = name;
     }
 
-    static ArchiveTimeline read(ObjectStore objects, TimelineName name) throws IOException {
-        ArchiveTimeline timeline = new ArchiveTimeline(name);
+    static ArchiveTimeline read(ObjectStore objects, TimelineName name, Clock clock) throws IOException {
+        ArchiveTimeline timeline = new ArchiveTimeline(name, clock);
         // A mark or a full backup is written after the segment that ends at it, so this order sees both.
         timeline.marks.addAll(timeline.list(objects, ArchiveObject.Kind.IDLE));
         List<ArchiveObject> fulls = timeline.list(objects, ArchiveObject.Kind.FULL);
@@ -257,7 +260,7 @@ public final class ArchiveTimeline {
     }
 
     boolean lacksIdleTimes() {
-        return !recordsParents && marks.isEmpty();
+        return !recordsParents && marks.isEmpty() && damage.isEmpty();
     }
 
     /** Returns the last point of a span, with the latest time at which the cluster is known to have had it. */
@@ -300,15 +303,17 @@ public final class ArchiveTimeline {
                 .filter(each -> each.from().timeMillis() != each.to().timeMillis()
                         && each.to().timeMillis() > from
                         && each.to().timeMillis() < to);
-        if (Stream.concat(found.stream(), inside)
-                .anyMatch(each -> each.to().index() != first.to().index() || each.kind() != first.kind())) {
+        // A member cannot notice that its clock has jumped between two starts.
+        if (to > clock.epochMillis()
+                || Stream.concat(found.stream(), inside)
+                        .anyMatch(each -> each.to().index() != first.to().index() || each.kind() != first.kind())) {
             throw wrongClock(goal, found);
         }
         return first;
     }
 
     static ArchiveException wrongClock(RestoreGoal goal, List<ArchiveObject> periods) {
-        return new ArchiveException("cannot restore " + goal + ": the times in the archive contradict each other,"
+        return new ArchiveException("cannot restore " + goal + ": the times in the archive are contradictory,"
                 + " because a clock was wrong. That time can be "
                 + periods.stream()
                         .limit(10)

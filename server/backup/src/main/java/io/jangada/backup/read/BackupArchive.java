@@ -2,6 +2,7 @@ package io.jangada.backup.read;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ObjectReader;
@@ -41,21 +42,23 @@ public final class BackupArchive implements AutoCloseable {
 
     /** Lists the archive. Throws {@link ArchiveException} if there is none at this URL. */
     public static BackupArchive open(ArchiveUrl url, ArchiveKeys keys) throws IOException {
-        return open(url, url.open(DiskRoom.ANY), keys);
+        return open(url, ObjectDownloads.parallel(url.open(DiskRoom.ANY)), keys, Clock.SYSTEM);
     }
 
-    /** Lists the archive in this store, which it closes. */
-    public static BackupArchive open(ArchiveUrl url, ObjectStore objects, ArchiveKeys keys) throws IOException {
+    /** Lists the archive in the store of these downloads, which it closes. */
+    public static BackupArchive open(ArchiveUrl url, ObjectDownloads downloads, ArchiveKeys keys, Clock clock)
+            throws IOException {
+        ObjectStore objects = downloads.store();
         try {
             List<ArchiveTimeline> timelines = new ArrayList<>();
             for (TimelineName name : TimelineName.list(objects)) {
-                timelines.add(ArchiveTimeline.read(objects, name));
+                timelines.add(ArchiveTimeline.read(objects, name, clock));
             }
             timelines.removeIf(timeline -> timeline.end() == null);
             if (timelines.isEmpty()) {
                 throw new ArchiveException("there are no backups at " + url + ". Name the backup-url of the servers");
             }
-            return new BackupArchive(url, new ObjectReader(ObjectDownloads.parallel(objects), keys), timelines);
+            return new BackupArchive(url, new ObjectReader(downloads, keys), timelines);
         } catch (Throwable e) {
             objects.close();
             throw e;

@@ -73,9 +73,9 @@ final class ArchiveLag {
     }
 
     /** Finds the oldest waiting change. The buffer must cover the end of the archive. */
-    void measure(SegmentUpload segments, long applied) throws IOException {
+    void measure(long applied) throws IOException {
         long now = source.clock.nanoTime();
-        ArchivedChange first = segments.firstChange(archived, applied);
+        ArchivedChange first = source.buffer.firstChange(archived, applied);
         if (first == null) {
             archived = Math.max(archived, applied);
         }

@@ -175,7 +175,7 @@ final class ArchiveWriter {
         if (facts.leads() && Objects.equals(head, current.head())) {
             wrote(current, () -> segments.writeIdle(current, applied));
         }
-        lag.measure(segments, applied);
+        lag.measure(applied);
         if (facts.leads() && !last && fulls.canBegin()) {
             FullBackups.Border border = state -> wrote(current, () -> segments.writeUpTo(current, state, true));
             if (facts.identity() != 0 && current.secret != facts.identity()) {
@@ -247,7 +247,7 @@ final class ArchiveWriter {
         // An end that this member could not compare can be that of a copy of the cluster.
         boolean isKnown = current != null && head != null && current.match() != TimelineCursor.Match.UNKNOWN;
         TimelineCursor target = isKnown ? requireNonNull(current) : timelines.create(facts);
-        if (head != null && !isKnown) {
+        if (head != null && !isKnown && lag.hasChanges()) {
             LOG.warn("the archive has a gap after {}: no member has the next changes", head.to());
             lag.countGap();
         }

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -292,6 +294,14 @@ final class ChangeBuffer implements AutoCloseable {
     /** Returns the index of the newest change, or a later one. */
     synchronized long lastChange() {
         return lastChange;
+    }
+
+    /** Returns the first change after an index and up to another one, or null. */
+    @Nullable
+    ArchivedChange firstChange(long after, long upTo) throws IOException {
+        List<ArchivedChange> first = new ArrayList<>();
+        read(after, upTo, (change, before) -> !first.add(change));
+        return first.isEmpty() ? null : first.get(0);
     }
 
     /** Reads the changes after an index, up to one that the store has applied. */

@@ -225,6 +225,10 @@ final class FullBackups {
                         at,
                         border.chain(),
                         settings.keys().tag());
+                // Without a mark, a timeline whose older objects are lost would look like one of release 0.4.0.
+                objects.create(
+                        new ArchiveObject(full.timeline(), ArchiveObject.Kind.IDLE, at, at, full.chain(), 0).path(),
+                        ObjectContent.EMPTY);
                 objects.create(full.path(), ObjectContent.of(file));
                 newest = full;
                 served = ticket;

@@ -18,8 +18,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the buffered changes to the archive. Not thread-safe. */
@@ -77,7 +75,7 @@ final class SegmentUpload {
     ArchiveObject writeUpTo(TimelineCursor cursor, ArchivePoint end, boolean exactly) throws IOException {
         ArchiveObject head = requireNonNull(cursor.head());
         while (head.to().index() < end.index()
-                && (exactly || firstChange(head.to().index(), end.index()) != null)) {
+                && (exactly || source.buffer.firstChange(head.to().index(), end.index()) != null)) {
             head = write(cursor, head.to(), head.chain(), end, exactly);
             source.buffer.release(head.from().index());
         }
@@ -123,14 +121,6 @@ final class SegmentUpload {
 
     boolean hasMarked() {
         return hasMarked;
-    }
-
-    /** Returns the first change after an index and up to another one, or null. */
-    @Nullable
-    ArchivedChange firstChange(long after, long upTo) throws IOException {
-        List<ArchivedChange> first = new ArrayList<>();
-        source.buffer.read(after, upTo, (change, before) -> !first.add(change));
-        return first.isEmpty() ? null : first.get(0);
     }
 
     private ArchiveObject write(TimelineCursor cursor, ArchivePoint from, long chain, ArchivePoint end, boolean exactly)

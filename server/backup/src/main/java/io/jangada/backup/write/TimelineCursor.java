@@ -2,6 +2,7 @@ package io.jangada.backup.write;
 
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.List;
@@ -123,12 +124,16 @@ final class TimelineCursor {
     private Match compare(ArchiveObject segment) throws IOException {
         ArchivePoint to = segment.to();
         clocksDiffer = to.timeMillis() > source.clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
+        Match withoutEvidence = segment.equals(memory.newest()) ? Match.PLAUSIBLE : Match.UNKNOWN;
         if (!source.buffer.covers(segment.from().index())) {
-            return segment.equals(memory.newest()) ? Match.PLAUSIBLE : Match.UNKNOWN;
+            return withoutEvidence;
         }
         if (segment.isPoint()) {
             Long id = PointIds.ofStart(secret, source.store, to.index(), to.revision());
-            return id == null || id == to.id() ? Match.PLAUSIBLE : Match.FOREIGN;
+            if (id != null && id != to.id()) {
+                return Match.FOREIGN;
+            }
+            return id != null && fitsRevision(to) ? Match.PLAUSIBLE : withoutEvidence;
         }
         PointIds id = new PointIds(secret, segment.from().id());
         AtomicBoolean proven = new AtomicBoolean(match == Match.PROVEN);
@@ -140,7 +145,18 @@ final class TimelineCursor {
             return true;
         });
         id.add(to.index());
-        return id.finish() != to.id() ? Match.FOREIGN : proven.get() ? Match.PROVEN : Match.PLAUSIBLE;
+        if (id.finish() != to.id()) {
+            return Match.FOREIGN;
+        }
+        return proven.get() ? Match.PROVEN : fitsRevision(to) ? Match.PLAUSIBLE : withoutEvidence;
+    }
+
+    /** Returns whether the next change of this member, or else its state, can follow a point. */
+    private boolean fitsRevision(ArchivePoint point) throws IOException {
+        long revision = source.store.revision();
+        ArchivedChange next = source.buffer.firstChange(point.index(), source.lastApplied());
+        long step = (next == null ? revision : next.revision()) - point.revision();
+        return step == 0 || (step == 1 && next != null);
     }
 
     /** Records a segment of this member. */

@@ -1,5 +1,6 @@
 package io.jangada.backup.write;
 
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveKeys;
 import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.backup.write.SimulatedBucket.Service;
@@ -22,15 +23,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Clusters of stores that write one archive, with faults, in virtual time. The seed determines the run. */
-final class ArchiveSimulation {
+final class ArchiveSimulation implements Clock {
     static final long START_MILLIS = 1_800_000_000_000L;
     static final ArchiveUrl URL = ArchiveUrl.parse("file:/simulated");
 
-    private static final long CHAOS_MILLIS = 40_000;
+    private static final long CHAOS_MILLIS = 25_000;
 
     /** The kinds of faults. A seed draws some of them. */
     enum Trouble {
         KILL,
+        KILL_IN_OUTAGE,
         STOP,
         POWER_LOSS,
         PARTITION,
@@ -87,8 +89,8 @@ final class ArchiveSimulation {
         }
         requiresKey = has(Trouble.FORGOTTEN_KEY);
         key = requiresKey || (has(Trouble.NEW_KEY) && chance.chance(0.7)) ? 0 : -1;
-        retention = Duration.ofSeconds(chance.pick(List.of(0, 30, 45, 3_600)));
-        fullInterval = Duration.ofSeconds(chance.pick(List.of(8, 15, 600)));
+        retention = Duration.ofSeconds(chance.pick(List.of(0, 25, 35, 3_600)));
+        fullInterval = Duration.ofSeconds(chance.pick(List.of(5, 12, 600)));
         cluster = new SimulatedCluster(this, 1, chance.chance(0.3) ? 1 : 3);
     }
 
@@ -108,8 +110,14 @@ final class ArchiveSimulation {
                 0);
     }
 
+    @Override
+    public long nanoTime() {
+        return time.now();
+    }
+
     /** Returns the true time. */
-    long millis() {
+    @Override
+    public long epochMillis() {
         return START_MILLIS + time.now() / 1_000_000;
     }
 
@@ -143,14 +151,14 @@ final class ArchiveSimulation {
             after(host.number == 3 && has(Trouble.LATE_MEMBER) ? chance.between(4_000, 20_000) : 0, host::start);
         }
         load(cluster);
-        for (long at = chance.below(6_000); at < CHAOS_MILLIS; at += chance.exponential(3_500)) {
+        for (long at = chance.below(6_000); at < CHAOS_MILLIS; at += chance.exponential(2_500)) {
             after(at, () -> inject(chance.pick(List.copyOf(troubles)), chance.pick(cluster.hosts)));
         }
         for (int i = 0; i < 4; i++) {
             after(chance.between(0, CHAOS_MILLIS + 10_000), () -> checks.restoresAreExact(2));
         }
         // A leader looks for lost objects once in 60 intervals.
-        pass(CHAOS_MILLIS + (has(Trouble.LOST_OBJECT, Trouble.LYING_STORE) ? 85_000 : 30_000));
+        pass(CHAOS_MILLIS + (has(Trouble.LOST_OBJECT, Trouble.LYING_STORE) ? 80_000 : 28_000));
         checks.restoresAreExact(8);
         checks.archiveIsComplete();
     }
@@ -160,7 +168,7 @@ final class ArchiveSimulation {
                 .ifPresent(leader ->
                         leader.node.propose(KvCommands.encode(history.nextRequest(chance, leader.store.revision()))));
         long pause = chance.exponential(chance.chance(0.04) ? 4_000 : 200);
-        if (millis() + pause < START_MILLIS + CHAOS_MILLIS + 18_000) {
+        if (epochMillis() + pause < START_MILLIS + CHAOS_MILLIS + 14_000) {
             after(pause, () -> load(target));
         }
     }
@@ -172,6 +180,10 @@ final class ArchiveSimulation {
                 + hosts.stream().map(host -> host.number).toList());
         switch (trouble) {
             case KILL, POWER_LOSS -> hosts.forEach(host -> kill(host, trouble == Trouble.POWER_LOSS, duration));
+            case KILL_IN_OUTAGE -> {
+                serve(List.copyOf(cluster.hosts), duration, Service.UNREACHABLE);
+                after(duration - 1, () -> hosts.forEach(host -> kill(host, false, 1_000)));
+            }
             case STOP -> hosts.forEach(ArchiveSimulation::stop);
             case PARTITION -> {
                 one.isolated = true;
@@ -236,6 +248,7 @@ final class ArchiveSimulation {
     private void jump(Host host, long duration) {
         if (host.clockOffsetMillis == 0) {
             host.clockOffsetMillis = chance.pick(List.of(-3_000_000_000L, -7_200_000L, 7_200_000L, 3_000_000_000L));
+            host.clockWasBehind |= host.clockOffsetMillis < 0;
             after(duration, () -> host.clockOffsetMillis = 0);
         }
     }
@@ -243,7 +256,7 @@ final class ArchiveSimulation {
     private void useImage() throws IOException {
         if (image == null || image.id != cluster.id) {
             image = cluster.image();
-            image.hosts.forEach(host -> host.clockOffsetMillis = 0);
+
         } else {
             replace(image);
             image = null;
@@ -253,7 +266,7 @@ final class ArchiveSimulation {
     private void replace(SimulatedCluster next) throws IOException {
         cluster.destroy();
         cluster = next;
-        checks.replacedMillis = millis();
+        checks.replacedMillis = epochMillis();
         next.start();
         after(chance.below(5_000), () -> load(next));
     }
@@ -267,7 +280,7 @@ final class ArchiveSimulation {
 
     private void forgetKey(List<Host> hosts, long duration) {
         // A member cannot know about an encryption that it has never seen.
-        if (cluster.firstFullMillis < millis() - 3_000 && !has(Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT)) {
+        if (cluster.firstFullMillis < epochMillis() - 3_000 && !has(Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT)) {
             for (Host host : hosts) {
                 host.forgetsKey = true;
                 stop(host);

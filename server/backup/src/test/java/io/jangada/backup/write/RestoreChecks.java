@@ -10,12 +10,14 @@ import io.jangada.backup.read.ReplayReport;
 import io.jangada.backup.read.RestoreGoal;
 import io.jangada.backup.read.RestorePlan;
 import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.ObjectDownloads;
 import io.jangada.backup.write.ArchiveSimulation.Trouble;
 import io.jangada.backup.write.SimulatedHistory.Step;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The guarantees of a simulated archive: a restore gives exactly the requested moment, or fails; and while no alert
@@ -28,6 +30,9 @@ final class RestoreChecks implements ReplayReport {
     int exact;
     int refused;
 
+    /** Whether a slow clock may have been corrected between two starts. That looks like a long downtime. */
+    boolean startsHideJumps;
+
     /** The last time at which a cluster was lost, with the changes that it had not archived. */
     long replacedMillis;
 
@@ -38,7 +43,8 @@ final class RestoreChecks implements ReplayReport {
     }
 
     private BackupArchive open(ArchiveKeys keys) throws IOException {
-        return BackupArchive.open(ArchiveSimulation.URL, world.bucket, keys);
+        return BackupArchive.open(
+                ArchiveSimulation.URL, new ObjectDownloads(world.bucket, Runnable::run, pause -> {}), keys, world);
     }
 
     private Step restore(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
@@ -84,7 +90,7 @@ final class RestoreChecks implements ReplayReport {
             for (int i = 0; i < times; i++) {
                 long millis = world.chance.between(
                         ArchiveSimulation.START_MILLIS,
-                        Math.min(world.millis(), ArchiveSimulation.START_MILLIS + 60_000));
+                        Math.min(world.epochMillis(), ArchiveSimulation.START_MILLIS + 42_000));
                 attempt(archive, RestoreGoal.ofTime(Instant.ofEpochMilli(millis)), got -> requireTime(got, millis));
             }
         } catch (ArchiveException e) {
@@ -109,7 +115,7 @@ final class RestoreChecks implements ReplayReport {
     }
 
     private void requireTime(Step got, long millis) {
-        require(got.millis <= millis + TOLERANCE_MILLIS, "a time gives a later state", got);
+        require(startsHideJumps || got.millis <= millis + TOLERANCE_MILLIS, "a time gives a later state", got);
         boolean hasCopies = replacedMillis > 0 || world.has(Trouble.DRILL);
         for (Step next : world.history.steps.values()) {
             if (got.equals(next.parent) && next.millis < millis - TOLERANCE_MILLIS) {
@@ -130,6 +136,11 @@ final class RestoreChecks implements ReplayReport {
     void archiveIsComplete() throws IOException {
         Step last = world.cluster.leader().orElseThrow().step;
         boolean alert = world.gapAlert;
+// A member that ends can have been the only one with some changes, or with the first full backup.
+boolean restarts = world.has(Trouble.KILL, Trouble.KILL_IN_OUTAGE, Trouble.STOP, Trouble.POWER_LOSS, Trouble.NEW_KEY, Trouble.FORGOTTEN_KEY);
+boolean losesObjects = world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT);
+boolean mayLose = restarts || losesObjects || world.has(Trouble.SMALL_BUFFER, Trouble.FAILING_STORE);
+require(!alert || mayLose || world.has(Trouble.CLOCK_JUMP, Trouble.OLD_IMAGE), "an alert without a loss", last);
         for (SimulatedMember member : world.cluster.running()) {
             ArchiveStatus status = member.writer.status();
             require(
@@ -139,40 +150,51 @@ final class RestoreChecks implements ReplayReport {
         }
         List<String> written = world.bucket.objects.entrySet().stream()
                 .filter(entry ->
-                        entry.getKey().contains("/") && entry.getValue().millis() > world.millis() - 10_000)
+                        entry.getKey().contains("/") && entry.getValue().millis() > world.epochMillis() - 10_000)
                 .map(entry -> entry.getKey().split("/")[0])
                 .distinct()
                 .toList();
-        require(written.size() <= 1, "a cluster writes timelines in parallel", written);
-        boolean forks = world.has(Trouble.DRILL, Trouble.OLD_IMAGE);
+        require(written.size() == 1, "a cluster writes timelines in parallel", written);
+        boolean forks = world.has(Trouble.DRILL, Trouble.OLD_IMAGE) || world.bucket.wroteAfterLoss;
         try (BackupArchive archive = open(
                 world.key < 0 ? ArchiveKeys.NONE : world.fixture.secretKeys().get(world.key))) {
-            if (!(forks || alert) || !written.isEmpty()) {
-                ArchiveTimeline timeline =
-                        forks || alert ? archive.named(written.get(0)) : archive.timelineOf(RestoreGoal.LATEST, 0);
-                require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
-            }
-            if (!alert && !forks) {
-                requireRetention(archive, last);
+            ArchiveTimeline timeline =
+                    forks || losesObjects ? archive.named(written.get(0)) : archive.timelineOf(RestoreGoal.LATEST, 0);
+            require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
+            // A wrong clock causes an alert, but must not cause a loss.
+            if (!forks && !(alert && mayLose)) {
+                // A cluster looks for lost objects only in its current timeline.
+                requireRetention(
+                        archive,
+                        last,
+                        losesObjects
+                                ? world.bucket.firstFullMillis.getOrDefault(written.get(0), 0L)
+                                : world.cluster.firstFullMillis,
+                        losesObjects ? timeline : null);
             }
         } catch (ArchiveException e) {
             throw new AssertionError("a restore fails without an alert: " + e.getMessage(), e);
         }
     }
 
-    private void requireRetention(BackupArchive archive, Step last) throws ArchiveException {
-        long oldest = world.retention.isZero() ? 0 : world.millis() - world.retention.toMillis();
-        // A restored cluster has no backup until its first full one, and does not check the timeline of its parent.
-        oldest = Math.max(oldest, world.cluster.firstFullMillis);
+    private void requireRetention(BackupArchive archive, Step last, long startMillis, @Nullable ArchiveTimeline named)
+            throws ArchiveException {
+        long oldest = world.retention.isZero() ? 0 : world.epochMillis() - world.retention.toMillis();
+        oldest = Math.max(oldest, startMillis);
         // After these faults, a member that has applied a change late can write it. Only its revision selects it then.
         boolean timed = !world.has(Trouble.POWER_LOSS, Trouble.PARTITION, Trouble.LATE_MEMBER, Trouble.CLOCK_JUMP)
                 && (world.cluster.hosts.size() == 1
-                        || !world.has(Trouble.KILL, Trouble.STOP, Trouble.NEW_KEY, Trouble.FORGOTTEN_KEY));
+                        || !world.has(
+                                Trouble.KILL,
+                                Trouble.KILL_IN_OUTAGE,
+                                Trouble.STOP,
+                                Trouble.NEW_KEY,
+                                Trouble.FORGOTTEN_KEY));
         for (Step step = last; step.millis > oldest; step = requireNonNull(step.parent)) {
             RestoreGoal goal = timed && world.chance.chance(0.5)
                     ? RestoreGoal.ofTime(Instant.ofEpochMilli(step.millis + 50))
                     : RestoreGoal.ofRevision(step.revision);
-            RestorePlan.of(archive, archive.timelineOf(goal, 0), goal);
+            RestorePlan.of(archive, named == null ? archive.timelineOf(goal, 0) : named, goal);
         }
     }
 

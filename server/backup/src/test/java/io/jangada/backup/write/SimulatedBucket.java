@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.SequenceInputStream;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +19,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** An object store in virtual time. Other events happen during its calls. As a store, it is the view of a command. */
@@ -40,7 +41,13 @@ final class SimulatedBucket implements ObjectStore {
     final NavigableMap<String, Stored> objects = new TreeMap<>();
 
     /** The names of the objects whose next download breaks. */
-    final Set<String> breaking = ConcurrentHashMap.newKeySet();
+    final Set<String> breaking = new HashSet<>();
+
+    /** The time of the first full backup in each timeline. */
+    final Map<String, Long> firstFullMillis = new HashMap<>();
+
+    /** Whether a write has arrived after the loss of its cluster, and so after a restore. */
+    boolean wroteAfterLoss;
 
     private final ArchiveSimulation world;
 
@@ -126,7 +133,7 @@ final class SimulatedBucket implements ObjectStore {
                     object,
                     member.step.at(object == null ? 0 : object.to().index()),
                     member.cluster,
-                    world.millis());
+                    world.epochMillis());
             switch (service) {
                 case FULL -> {}
                 case LOSES_ANSWERS -> put(name, stored);
@@ -140,8 +147,10 @@ final class SimulatedBucket implements ObjectStore {
 
         private boolean put(String name, Stored stored) {
             world.trace("member " + member.host.number + " writes " + name);
+            wroteAfterLoss |= member.cluster.hosts.isEmpty();
             if (name.contains("/full/")) {
-                member.cluster.firstFullMillis = Math.min(member.cluster.firstFullMillis, world.millis());
+                firstFullMillis.putIfAbsent(name.split("/")[0], world.epochMillis());
+                member.cluster.firstFullMillis = Math.min(member.cluster.firstFullMillis, world.epochMillis());
             }
             return objects.putIfAbsent(name, stored) == null;
         }
@@ -154,7 +163,10 @@ final class SimulatedBucket implements ObjectStore {
         @Override
         public void list(String folder, String after, Visitor visitor) throws IOException {
             SimulatedBucket.this.list(
-                    folder, after, visitor, call() == Service.LISTS_LATE ? world.millis() - 2_000 : Long.MAX_VALUE);
+                    folder,
+                    after,
+                    visitor,
+                    call() == Service.LISTS_LATE ? world.epochMillis() - 2_000 : Long.MAX_VALUE);
         }
 
         @Override

@@ -68,12 +68,14 @@ final class SimulatedCluster {
 
         SimulatedBucket.Service service = SimulatedBucket.Service.NORMAL;
         long clockOffsetMillis;
+        boolean clockWasBehind;
         boolean isolated;
         boolean forgetsKey;
 
         void start() throws IOException {
             if (process == null && hosts.contains(this)) {
                 world.trace("member " + number + " starts");
+                world.checks.startsHideJumps |= clockWasBehind;
                 process = new SimulatedMember(SimulatedCluster.this, this);
                 running().forEach(one -> running().forEach(one::connect));
             }
@@ -131,7 +133,7 @@ final class SimulatedCluster {
             copy.log = host.log.copy();
             copy.buffer = host.buffer.copy();
             copy.flushed = host.flushed;
-            copy.clockOffsetMillis = host.clockOffsetMillis;
+            copy.clockWasBehind = host.clockWasBehind;
         }
         return image;
     }

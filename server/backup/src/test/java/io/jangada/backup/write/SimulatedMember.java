@@ -113,7 +113,10 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
     private void write() {
         boolean last = stops;
         writer.runOnce(last);
-        world.gapAlert |= writer.status().gaps() > 0;
+        if (alive && !world.gapAlert && writer.status().gaps() > 0) {
+            world.trace("member " + host.number + " reports a gap");
+            world.gapAlert = true;
+        }
         if (last && alive) {
             host.kill();
             world.after(500, host::start);
@@ -127,7 +130,7 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
 
     @Override
     public long epochMillis() {
-        return world.millis() + host.clockOffsetMillis;
+        return world.epochMillis() + host.clockOffsetMillis;
     }
 
     @Override
@@ -154,7 +157,7 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
     @Override
     public KvResponse apply(long index, long term, byte[] command) {
         KvResponse response = recording.apply(index, term, command);
-        step = world.history.applied(step, KvCommands.decode(command), index, response.revision(), world.millis());
+        step = world.history.applied(step, KvCommands.decode(command), index, response.revision(), world.epochMillis());
         return response;
     }
 
