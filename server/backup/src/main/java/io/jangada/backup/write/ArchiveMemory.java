@@ -10,6 +10,9 @@ import io.jangada.storage.disk.Disk;
 import io.jangada.storage.disk.DiskFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,17 @@ public final class ArchiveMemory {
     /** Records the origin of a restored member in the folder of its buffer. */
     public static void writeParent(Disk disk, ParentLink parent) throws IOException {
         write(disk, PARENT, parent.name());
+    }
+
+    /** Empties the buffer of a member without an archive. The facts stay, so it can continue its timeline later. */
+    public static void deleteChanges(Path folder) throws IOException {
+        if (Files.isDirectory(folder)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.changes")) {
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 
     /** Returns the newest segment that this member has found to be a part of its history. */

@@ -189,6 +189,22 @@ final class ArchiveDamageTest extends WithRigs {
     }
 
     @Test
+    void anotherClusterWritesPlainTextToAnEncryptedArchiveOnlyByChoice() throws Exception {
+        rig(true).leader().kill();
+        ArchiveRig next = rig();
+        next.identity = 2;
+        RigMember leader = next.add();
+        leader.start().leads = true;
+        ArchiveRig.await(() -> leader.status().problem().contains("set it to 'none'"), () -> "the problem");
+        leader.stop();
+        assertThat(next.timelines()).hasSize(1);
+
+        next.publicKeys = ArchiveKeys.ofPublic(List.of("none"));
+        leader.start().awaitArchived();
+        assertThat(next.restore(next.timelines().get(1), RestoreGoal.LATEST)).isEqualTo(next.currentHash());
+    }
+
+    @Test
     void theProgramsAgeAndZstdReadAnObject() throws Exception {
         assumeTrue(
                 new ProcessBuilder("sh", "-c", "command -v age && command -v zstd")

@@ -34,8 +34,18 @@ final class ArchiveSafetyTest extends WithRigs {
         next.awaitArchived();
 
         try (BackupArchive archive = rig.open()) {
-            assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.ofTime(inGap), 0))
-                    .hasMessageContainingAll("has a gap after", "can be restored is revision 1");
+            assertThatThrownBy(() ->
+                            rig.restore(archive.timelineOf(RestoreGoal.ofTime(inGap), 0), RestoreGoal.ofTime(inGap)))
+                    .hasMessageContainingAll("ends before that moment", "can be restored is revision 1");
+            // No member knows the end of the first timeline, which can be that of a copy.
+            assertThatThrownBy(() -> archive.timelineOf(RestoreGoal.LATEST, 0)).hasMessageContaining("--timeline");
+        }
+        // A member that remembers the end connects the timelines.
+        RigMember first = rig.members.get(0);
+        first.installSnapshot();
+        first.start();
+        ArchiveRig.await(() -> !rig.timelines().get(1).parents().isEmpty(), () -> "the link");
+        try (BackupArchive archive = rig.open()) {
             assertThat(rig.restore(archive.timelineOf(RestoreGoal.LATEST, 0), RestoreGoal.LATEST))
                     .isEqualTo(rig.currentHash());
         }

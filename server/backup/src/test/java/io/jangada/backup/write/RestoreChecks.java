@@ -136,11 +136,17 @@ final class RestoreChecks implements ReplayReport {
     void archiveIsComplete() throws IOException {
         Step last = world.cluster.leader().orElseThrow().step;
         boolean alert = world.gapAlert;
-// A member that ends can have been the only one with some changes, or with the first full backup.
-boolean restarts = world.has(Trouble.KILL, Trouble.KILL_IN_OUTAGE, Trouble.STOP, Trouble.POWER_LOSS, Trouble.NEW_KEY, Trouble.FORGOTTEN_KEY);
-boolean losesObjects = world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT);
-boolean mayLose = restarts || losesObjects || world.has(Trouble.SMALL_BUFFER, Trouble.FAILING_STORE);
-require(!alert || mayLose || world.has(Trouble.CLOCK_JUMP, Trouble.OLD_IMAGE), "an alert without a loss", last);
+        // A member that ends can have been the only one with some changes, or with the first full backup.
+        boolean restarts = world.has(
+                Trouble.KILL,
+                Trouble.KILL_IN_OUTAGE,
+                Trouble.STOP,
+                Trouble.POWER_LOSS,
+                Trouble.NEW_KEY,
+                Trouble.FORGOTTEN_KEY);
+        boolean losesObjects = world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT);
+        boolean mayLose = restarts || losesObjects || world.has(Trouble.SMALL_BUFFER, Trouble.FAILING_STORE);
+        require(!alert || mayLose || world.has(Trouble.CLOCK_JUMP, Trouble.OLD_IMAGE), "an alert without a loss", last);
         for (SimulatedMember member : world.cluster.running()) {
             ArchiveStatus status = member.writer.status();
             require(

@@ -1,5 +1,6 @@
 package io.jangada.backup.write;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,7 @@ final class TimelinesTest extends WithRigs {
         old.awaitArchived();
         old.kill();
         ArchiveRig.awaitEndOfWriters();
-        Instant between = Instant.now();
+        Instant between = requireNonNull(first.timeline().end()).time();
         ArchiveRig.await(() -> System.currentTimeMillis() > between.toEpochMilli(), () -> "the clock");
         ArchiveRig second = rig();
         second.identity = 2;

@@ -91,7 +91,7 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
         if (ArchiveUrl.isUrl(source)) {
             ArchiveRestore.Result result = archive.run(source, config, bump, progress);
             print(result.restored(), config, result.bump(), progress);
-            spec.commandLine().getOut().println(result.moment());
+            result.moment().lines().forEach(spec.commandLine().getOut()::println);
         } else {
             print(Restoration.run(new BackupFile(Path.of(source), progress), config, bump), config, bump, progress);
         }

@@ -1,7 +1,7 @@
 package io.jangada.server.data;
 
 import io.jangada.Jangada;
-import io.jangada.backup.store.FolderTree;
+import io.jangada.backup.write.ArchiveMemory;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
@@ -68,7 +68,7 @@ public final class DataOnDisk implements ServerData {
     @Override
     public KeyValueStore openStore(Identity identity) throws IOException {
         if (config.archive() == null) {
-            FolderTree.delete(config.dataDir().resolve(ServerConfig.ARCHIVE_BUFFER));
+            ArchiveMemory.deleteChanges(config.dataDir().resolve(ServerConfig.ARCHIVE_BUFFER));
         }
         return new StoreRepair(folder, identity).open();
     }

@@ -13,10 +13,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +45,7 @@ final class ArchiveCommandsTest {
         return List.of("--backup-url=" + url(), "--backup-interval=200ms");
     }
 
-    private static String jangada(RealCluster cluster, String... words) {
+    static String jangada(RealCluster cluster, String... words) {
         return succeed(Stream.concat(
                         Stream.of(words),
                         Stream.of(
@@ -49,13 +54,13 @@ final class ArchiveCommandsTest {
                 .toArray(String[]::new));
     }
 
-    private static String succeed(String... words) {
+    static String succeed(String... words) {
         ChildProcess.Finished finished = LocalCommand.run(words);
         assertThat(finished.exitCode()).as(finished.output()).isZero();
         return finished.output();
     }
 
-    private static void awaitArchived(RealCluster cluster) {
+    static void awaitArchived(RealCluster cluster) {
         Waiting.until(
                 "the archive",
                 LIMIT,
@@ -136,9 +141,15 @@ final class ArchiveCommandsTest {
         try (RealCluster old = RealCluster.start(1, 0, folder, archiveFlags())) {
             jangada(old, "put", "key", "first");
             awaitArchived(old);
+            List<String> printed = new ArrayList<>();
             Consumer<List<String>> restore = flags -> {
-                succeed(Stream.concat(Stream.of("snapshot", "restore", url()), flags.stream())
+                String output = succeed(Stream.of(List.of("snapshot", "restore", url()), printed, flags)
+                        .flatMap(List::stream)
                         .toArray(String[]::new));
+                if (printed.isEmpty()) {
+                    printed.addAll(List.of(output.replaceAll("(?s).*others with: (.*?)\\R.*", "$1")
+                            .split(" ")));
+                }
                 jangada(old, "put", "key", "later");
                 awaitArchived(old);
             };
@@ -167,5 +178,92 @@ final class ArchiveCommandsTest {
         // Clients of the copy have seen revisions above a billion.
         assertThat(succeed("snapshot", "restore", url(), "--revision=6", data))
                 .contains("starts at revision 2000000006");
+
+        List<String> names = Pattern.compile("Timeline (\\S+):")
+                .matcher(succeed("backup", "list", url()))
+                .results()
+                .map(found -> "--timeline=" + found.group(1))
+                .toList();
+        for (String ofCopy : names.subList(1, names.size())) {
+            assertThat(LocalCommand.run("backup", "prune", url(), ofCopy).output())
+                    .contains("Add --yes");
+            succeed("backup", "prune", url(), ofCopy, "--yes");
+        }
+        assertThat(LocalCommand.run("backup", "prune", url(), names.get(0), "--yes")
+                        .output())
+                .contains("no other one has a latest moment");
+        assertThat(restore("fourth")).contains("Restored revision 6 ");
+    }
+
+    private String restore(String name) {
+        return succeed("snapshot", "restore", url(), "--data-dir=" + folder.resolve(name));
+    }
+
+    @Test
+    void aMemberServesWithAStalledArchiveFromWhichRecoverTakesNoLaterMoment() throws IOException {
+        try (RealCluster cluster = RealCluster.start(1, 0, folder, archiveFlags())) {
+            jangada(cluster, "put", "key", "old");
+            awaitArchived(cluster);
+            assertThat(jangada(cluster, "backup", "now")).contains("has a full backup");
+            assertThat(succeed("backup", "list", url())).containsPattern(" to 2 +2 ");
+
+            cluster.nodes().get(0).kill9();
+            String stalled = "file:" + Files.move(folder.resolve("archive"), folder.resolve("stalled"));
+            Files.createFile(folder.resolve("archive"));
+            cluster.nodes().get(0).start();
+            cluster.awaitServing(LIMIT);
+            assertThat(jangada(cluster, "backup", "recover", stalled, "--prefix=key", "--time=" + Instant.now()))
+                    .contains("no differences");
+            jangada(cluster, "put", "key", "new");
+            String endpoint = "--endpoints=" + cluster.endpoints().get(0);
+            assertThat(LocalCommand.run(
+                                    "backup",
+                                    "recover",
+                                    stalled,
+                                    "--prefix=key",
+                                    "--time=" + Instant.now(),
+                                    "--yes",
+                                    "--timeout=60000",
+                                    endpoint)
+                            .output())
+                    .contains("ends before that moment");
+            assertThat(jangada(cluster, "get", "key")).isEqualTo("key\nnew\n");
+            assertThat(LocalCommand.run("backup", "now", "--timeout=60000", endpoint)
+                            .output())
+                    .contains("The backup is not complete");
+
+            Files.delete(folder.resolve("archive"));
+            awaitArchived(cluster);
+            assertThat(LocalCommand.run("status", "--timeout=60000", endpoint).output())
+                    .contains("earlier moments are missing");
+        }
+    }
+
+    /** Two copies of a machine with its archive have the same timeline, index and revision. */
+    @Test
+    void differentStatesAtOneIndexGiveDifferentClusters() throws IOException {
+        Set<String> clusters = new HashSet<>();
+        try (RealCluster cluster =
+                RealCluster.start(1, 0, Files.createDirectory(folder.resolve("machine")), archiveFlags())) {
+            awaitArchived(cluster);
+            cluster.nodes().get(0).stop(LIMIT);
+            shell("tar -cSf image machine archive");
+            for (String value : List.of("one", "other")) {
+                shell("rm -r machine archive && tar -xf image");
+                cluster.nodes().get(0).start();
+                cluster.awaitServing(LIMIT);
+                jangada(cluster, "put", "key", value);
+                awaitArchived(cluster);
+                cluster.nodes().get(0).kill9();
+                clusters.add(restore(value).replaceAll("(?s).*of the new cluster (\\w+).*", "$1"));
+            }
+        }
+        assertThat(clusters).hasSize(2);
+    }
+
+    private void shell(String line) {
+        assertThat(ChildProcess.run(List.of("sh", "-c", line), folder, "", LIMIT)
+                        .exitCode())
+                .isZero();
     }
 }
