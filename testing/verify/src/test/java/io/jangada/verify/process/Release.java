@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** An earlier release. Its first use builds it from the history of this repository, in {@code target/releases}. */
 public enum Release {
     V0_1_0("0.1.0", "jangada-server", "io.jangada.server.cli.Main", "server"),
     V0_2_0("0.2.0", "jangada-server", "io.jangada.server.command.ServerMain"),
-    V0_3_0("0.3.0", "server/server", "io.jangada.server.command.ServerMain");
+    V0_3_0("0.3.0", "server/server", "io.jangada.server.command.ServerMain"),
+    V0_4_0("0.4.0", "server/server", "io.jangada.server.command.ServerMain");
 
     /** Each release logs these words if a peer sends a frame or message that it cannot decode. */
     public static final String UNREADABLE_MESSAGE = "because of malformed input";
@@ -39,6 +41,23 @@ public enum Release {
         this.number = number;
         this.serverModule = serverModule;
         this.serverProgram = String.join(" ", serverProgram);
+    }
+
+    /** Returns the releases to test: all, or the one that a property like {@code -Dupgrade.from=0.1.0} names. */
+    public static List<Release> selected() {
+        String wanted = System.getProperty("upgrade.from");
+        List<Release> selected = Stream.of(values())
+                .filter(release -> wanted == null || release.number.equals(wanted))
+                .toList();
+        assertThat(selected)
+                .as("-Dupgrade.from=%s must name a release in docs/upgrading.md", wanted)
+                .isNotEmpty();
+        return selected;
+    }
+
+    /** Returns whether this release opens the store of a server and the folder of a host that this build wrote. */
+    public boolean readsCurrentFolders() {
+        return compareTo(V0_3_0) >= 0;
     }
 
     /** Returns the class path of the server, which includes the library. */
