@@ -6,13 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
-import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.EdECKey;
 import java.security.interfaces.RSAKey;
-import java.security.interfaces.RSAPrivateCrtKey;
-import java.security.spec.RSAPublicKeySpec;
 import org.jose4j.keys.HmacKey;
 import org.jspecify.annotations.Nullable;
 
@@ -90,15 +87,14 @@ record JwtKeys(String method, @Nullable Key signing, Key checking) {
     }
 
     private static PublicKey publicKeyOf(@Nullable Key signing) {
-        if (signing instanceof RSAPrivateCrtKey rsa) {
-            try {
-                return KeyFactory.getInstance("RSA")
-                        .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
-            } catch (GeneralSecurityException e) {
-                throw new IllegalArgumentException("the private key contains no valid public key", e);
-            }
+        if (signing == null) {
+            throw new IllegalArgumentException("there is no key. Add priv-key, or pub-key to only check tokens");
         }
-        throw new IllegalArgumentException("this sign-method also needs the file with the public key as pub-key");
+        try {
+            return PublicKeys.of(signing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("the private key contains no valid public key. Add pub-key", e);
+        }
     }
 
     /** Does not contain the keys. */

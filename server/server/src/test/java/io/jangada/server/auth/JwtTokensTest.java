@@ -116,6 +116,28 @@ class JwtTokensTest {
         assertThat(checking.check(token, AuthState.EMPTY)).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "PS256, RSA, ''",
+        "ES256, EC, secp256r1",
+        "ES384, EC, secp384r1",
+        "ES512, EC, secp521r1",
+        "EdDSA, Ed25519, ''",
+        "EdDSA, Ed448, ''"
+    })
+    void thePrivateKeyIsEnough(String method, String type, String curve) throws Exception {
+        // Each of the two points with the same x belongs to half of the EC keys.
+        for (int i = 0; i < (type.equals("EC") ? 6 : 1); i++) {
+            KeyPair keys = i == 0 ? keys(type, curve) : newKeys(type, curve);
+            Path file = write("private", "PRIVATE KEY", keys.getPrivate().getEncoded());
+            assertThat(JwtKeys.read(new TokenSettings.Jwt(method, null, file)).checking())
+                    .isEqualTo(keys.getPublic());
+            JwtTokens tokens = tokens(method, null, file);
+            assertThat(tokens.check(tokens.issue(CLAIMS, AuthState.EMPTY), AuthState.EMPTY))
+                    .isEqualTo(CLAIMS);
+        }
+    }
+
     @Test
     void keysInTheOlderFormatOfOpensslWork() throws Exception {
         KeyPair keys = keys("RSA", "");
