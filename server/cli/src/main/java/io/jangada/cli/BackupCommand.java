@@ -145,7 +145,7 @@ final class BackupCommand extends CommandGroup {
             },
             exitCodeList = {
                 "0:success",
-                "1:not all keys were written: the answer was no, a key has changed, or the work has failed",
+                "1:not all keys were written: the answer was no, a key has changed or lost its lease, or an error",
                 "2:the command line is wrong",
                 "3:no server can be reached; nothing was sent"
             })
@@ -161,6 +161,11 @@ final class BackupCommand extends CommandGroup {
 
         @Option(names = "--delete-new", description = "Also delete the keys that did not exist at that moment.")
         private boolean deletesNew;
+
+        @Option(
+                names = "--without-lease",
+                description = "Also write the keys whose lease has ended. They never expire.")
+        private boolean dropsEndedLeases;
 
         @Option(names = "--dry-run", description = "Only print the differences.")
         private boolean dryRun;
@@ -199,13 +204,19 @@ final class BackupCommand extends CommandGroup {
                 }
                 try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, folder, progress)) {
                     replay.runTo(goal);
-                    KeyRecovery recovery = new KeyRecovery(cluster, replay.store());
-                    List<KeyRecovery.Difference> writes =
-                            show(recovery.compare(begin, end, deletesNew, progress), replay.position());
-                    if (writes.isEmpty() || dryRun) {
-                        return ExitCode.OK;
+                    KeyRecovery recovery = new KeyRecovery(cluster, replay.store(), dropsEndedLeases);
+                    List<KeyRecovery.Difference> all = recovery.compare(begin, end, deletesNew, progress);
+                    List<KeyRecovery.Difference> writes = show(all, replay.position());
+                    boolean done =
+                            writes.isEmpty() || dryRun || ((confirmed || ask()) && write(recovery, writes, progress));
+                    long skipped = all.stream()
+                            .filter(each -> each.action() == KeyRecovery.Action.SKIP)
+                            .count();
+                    if (skipped > 0) {
+                        notice("Keys that are not recovered, because their lease has ended: " + skipped
+                                + ". Add --without-lease to write them as keys that never expire.");
                     }
-                    return confirmed || ask() ? write(recovery, writes, progress) : ExitCode.FAILED;
+                    return done && (skipped == 0 || dryRun) ? ExitCode.OK : ExitCode.FAILED;
                 }
             });
         }
@@ -235,19 +246,16 @@ final class BackupCommand extends CommandGroup {
             return yes;
         }
 
-        private int write(KeyRecovery recovery, List<KeyRecovery.Difference> writes, ProgressLines progress) {
+        private boolean write(KeyRecovery recovery, List<KeyRecovery.Difference> writes, ProgressLines progress) {
             try {
-                recovery.apply(
-                        writes,
-                        changed -> out().println("not written (changed meanwhile)  " + textOf(changed.key())),
-                        progress);
+                recovery.apply(writes, (key, problem) -> out().println(problem + "  " + textOf(key)), progress);
             } finally {
                 out().println("Wrote " + recovery.written() + " of " + writes.size() + " keys."
                         + (recovery.written() == writes.size()
                                 ? ""
                                 : " Repeat the command to see the remaining ones."));
             }
-            return recovery.written() == writes.size() ? ExitCode.OK : ExitCode.FAILED;
+            return recovery.written() == writes.size();
         }
     }
 }

@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.jangada.backup.read.ReplayReport;
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.client.ClusterClient;
+import io.jangada.cli.client.ErrorAdvice;
 import io.jangada.etcd.rpc.Compare;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.LeaseTimeToLiveRequest;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.etcd.rpc.PutResponse;
 import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.RequestOp;
 import io.jangada.etcd.rpc.TxnRequest;
@@ -15,13 +17,16 @@ import io.jangada.etcd.rpc.TxnResponse;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
+import io.jangada.kv.model.KvError;
 import io.jangada.kv.model.RangeRequest;
 import io.jangada.kv.model.RangeScan;
+import io.jangada.server.net.ServerError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Compares a range of keys in a running cluster with an earlier state, and puts that state back. Not thread-safe. */
 public final class KeyRecovery {
@@ -30,11 +35,18 @@ public final class KeyRecovery {
 
     private static final int BATCH_KEYS = 32;
     private static final int BATCH_BYTES = 256 << 10;
+    private static final String CHANGED = "not written (changed meanwhile)";
+    private static final List<String> TOO_LARGE = List.of(ServerError.REQUEST_TOO_LARGE.text(), "larger than max");
+
+    /** With these errors and those of size, nothing was written, and other keys can still succeed. */
+    private static final List<KvError> REJECTIONS =
+            List.of(KvError.TOO_MANY_OPS, KvError.LEASE_NOT_FOUND, KvError.PERMISSION_DENIED);
 
     /** How a key differs, and what happens to it. */
     public enum Action {
         RECREATE("recreate", true),
         OVERWRITE("overwrite", true),
+        DETACH("write without its lease", true),
         DELETE("delete (new)", true),
         KEEP("keep (new)", false),
         SKIP("skip (its lease has ended)", false);
@@ -62,11 +74,13 @@ public final class KeyRecovery {
     private final ClusterClient cluster;
     private final KeyValueStore earlier;
     private final Map<Long, Boolean> liveLeases = new HashMap<>();
+    private final boolean dropsEndedLeases;
     private long written;
 
-    public KeyRecovery(ClusterClient cluster, KeyValueStore earlier) {
+    public KeyRecovery(ClusterClient cluster, KeyValueStore earlier, boolean dropsEndedLeases) {
         this.cluster = cluster;
         this.earlier = earlier;
+        this.dropsEndedLeases = dropsEndedLeases;
     }
 
     /** Returns the differences in the order of their keys. They contain no values. */
@@ -93,7 +107,8 @@ public final class KeyRecovery {
                     if (old == null || !old.key().equals(key)) {
                         found.add(new Difference(key, deletesNew ? Action.DELETE : Action.KEEP, now.getModRevision()));
                     } else {
-                        if (old.lease() != now.getLease() || !old.value().equals(bytes(now.getValue()))) {
+                        if ((old.lease() != now.getLease() && !hasEnded(old.lease()))
+                                || !old.value().equals(bytes(now.getValue()))) {
                             found.add(toPutBack(old, now.getModRevision()));
                         }
                         old = scan.next();
@@ -110,24 +125,25 @@ public final class KeyRecovery {
 
     /** Without its lease, a key such as a lock would never expire. */
     private Difference toPutBack(KeyValue old, long seenRevision) {
-        Action action = old.lease() != 0 && !isLive(old.lease())
-                ? Action.SKIP
+        Action action = hasEnded(old.lease())
+                ? dropsEndedLeases ? Action.DETACH : Action.SKIP
                 : seenRevision == 0 ? Action.RECREATE : Action.OVERWRITE;
         return new Difference(old.key(), action, seenRevision);
     }
 
-    private boolean isLive(long lease) {
-        return liveLeases.computeIfAbsent(
-                lease,
-                id -> cluster.timeToLive(LeaseTimeToLiveRequest.newBuilder()
-                                        .setID(id)
-                                        .build())
-                                .getTTL()
-                        >= 0);
+    private boolean hasEnded(long lease) {
+        return lease != 0
+                && !liveLeases.computeIfAbsent(
+                        lease,
+                        id -> cluster.timeToLive(LeaseTimeToLiveRequest.newBuilder()
+                                                .setID(id)
+                                                .build())
+                                        .getTTL()
+                                >= 0);
     }
 
-    /** Writes each key unless it has changed since the comparison, and passes the others to the receiver. */
-    public void apply(List<Difference> differences, Consumer<Difference> changed, ReplayReport report) {
+    /** Writes each key unless it has changed since the comparison, and reports the others with the reason. */
+    public void apply(List<Difference> differences, BiConsumer<Bytes, String> problems, ReplayReport report) {
         List<Difference> batch = new ArrayList<>();
         TxnRequest.Builder all = TxnRequest.newBuilder();
         long bytes = 0;
@@ -135,14 +151,16 @@ public final class KeyRecovery {
             report.progress("Writing the keys", i, differences.size());
             TxnRequest one = guardedWrite(differences.get(i));
             if (batch.size() == BATCH_KEYS || bytes + one.getSerializedSize() > BATCH_BYTES) {
-                send(all, batch, changed);
+                send(all, batch, problems);
+                all.clear();
+                batch.clear();
                 bytes = 0;
             }
             batch.add(differences.get(i));
             all.addSuccess(RequestOp.newBuilder().setRequestTxn(one));
             bytes += one.getSerializedSize();
         }
-        send(all, batch, changed);
+        send(all, batch, problems);
     }
 
     /** Returns the number of keys that are known to be written. */
@@ -162,7 +180,7 @@ public final class KeyRecovery {
             write.setRequestPut(PutRequest.newBuilder()
                     .setKey(key)
                     .setValue(ByteString.copyFrom(old.value().array()))
-                    .setLease(old.lease()));
+                    .setLease(difference.action() == Action.DETACH ? 0 : old.lease()));
         }
         return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
@@ -173,7 +191,7 @@ public final class KeyRecovery {
                 .build();
     }
 
-    private void send(TxnRequest.Builder all, List<Difference> batch, Consumer<Difference> changed) {
+    private void send(TxnRequest.Builder all, List<Difference> batch, BiConsumer<Bytes, String> problems) {
         if (batch.isEmpty()) {
             return;
         }
@@ -181,20 +199,62 @@ public final class KeyRecovery {
         try {
             response = cluster.txn(all.build());
         } catch (ClientException e) {
-            throw new ClientException(
-                    e.kind(),
-                    "Cannot write the keys from " + batch.get(0).key() + " to "
-                            + batch.get(batch.size() - 1).key() + ": " + e.getMessage());
+            String rejection = rejection(e, batch);
+            RequestOp first = all.getSuccess(0).getRequestTxn().getSuccess(0);
+            if (batch.size() > 1) {
+                for (int i = 0; i < batch.size(); i++) {
+                    send(TxnRequest.newBuilder().addSuccess(all.getSuccess(i)), List.of(batch.get(i)), problems);
+                }
+            } else if (first.hasRequestPut() && TOO_LARGE.stream().anyMatch(rejection::contains)) {
+                putAlone(batch.get(0), first.getRequestPut(), problems);
+            } else {
+                problems.accept(batch.get(0).key(), rejection);
+            }
+            return;
         }
         for (int i = 0; i < batch.size(); i++) {
             if (response.getResponses(i).getResponseTxn().getSucceeded()) {
                 written++;
             } else {
-                changed.accept(batch.get(i));
+                problems.accept(batch.get(i).key(), CHANGED);
             }
         }
-        all.clear();
-        batch.clear();
+    }
+
+    /** The largest values fit into a put, but not into a transaction. So the key is checked before and after it. */
+    private void putAlone(Difference difference, PutRequest put, BiConsumer<Bytes, String> problems) {
+        try {
+            RangeResponse now = cluster.range(io.jangada.etcd.rpc.RangeRequest.newBuilder()
+                    .setKey(put.getKey())
+                    .setKeysOnly(true)
+                    .build());
+            if ((now.getKvsCount() == 0 ? 0 : now.getKvs(0).getModRevision()) != difference.seenRevision()) {
+                problems.accept(difference.key(), CHANGED);
+                return;
+            }
+            PutResponse done = cluster.put(put.toBuilder().setPrevKv(true).build());
+            if (done.getPrevKv().getModRevision() == difference.seenRevision()) {
+                written++;
+            } else {
+                long before = done.getHeader().getRevision() - 1;
+                problems.accept(difference.key(), "replaced a concurrent change (see 'get --rev " + before + "')");
+            }
+        } catch (ClientException e) {
+            problems.accept(difference.key(), rejection(e, List.of(difference)));
+        }
+    }
+
+    /** Describes a failure that concerns only these keys, and throws any other. */
+    private static String rejection(ClientException failure, List<Difference> batch) {
+        String message = String.valueOf(failure.getMessage());
+        return Stream.concat(TOO_LARGE.stream(), REJECTIONS.stream().map(KvError::text))
+                .filter(message::contains)
+                .findFirst()
+                .map(error -> "not written (" + (error + ". " + ErrorAdvice.of(message)).strip() + ")")
+                .orElseThrow(() -> new ClientException(
+                        failure.kind(),
+                        "Cannot write the keys from " + batch.get(0).key() + " to "
+                                + batch.get(batch.size() - 1).key() + ": " + message));
     }
 
     private static Bytes bytes(ByteString text) {

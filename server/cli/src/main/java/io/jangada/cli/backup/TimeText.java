@@ -9,21 +9,39 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads a time as people type it. */
 final class TimeText {
     private static final String FORMS = "Write it as 2026-03-01T09:30:00Z, '2026-03-01 09:30 Europe/Berlin',"
-            + " '09:30 +01:00' for today, or '15m ago'";
+            + " 'yesterday 09:30 +01:00', '15m ago', or as 'date -R' prints it";
 
-    private static final Pattern ABSOLUTE =
-            Pattern.compile("(?:(\\d{4}-\\d\\d-\\d\\d)[Tt ] *)?(\\d?\\d:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?) *(\\S*)");
+    private static final String CLOCK = "(?<clock>\\d?\\d:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?)(?: ?(?<half>[ap]m)\\b)?";
+    private static final Pattern ABSOLUTE = Pattern.compile(
+            "(?i)(?:(?<day>\\d{4}-\\d\\d-\\d\\d|today|yesterday)(?: at |[t ] ?))?" + CLOCK + " ?(?<zone>\\S*)");
 
-    private static final Pattern UNIT_WORD = Pattern.compile("(?i)(?<=\\d)(sec(ond)?|min(ute)?|hour|day)s?");
+    /** The output of {@code date}. The locale determines the order of day and month, and the place of the year. */
+    private static final Pattern PRINTED = Pattern.compile("(?i)(?<day>[a-z]{3},? \\w+ \\w+(?: \\d{4})?) " + CLOCK
+            + "(?<year> \\d{4}|)(?<zone> [^\\d ]\\S*|)(?<lateYear> \\d{4}|)");
+
+    private static final DateTimeFormatter PRINTED_DAY = DateTimeFormatter.ofPattern(
+                    "EEE[,] [MMM d][d MMM] uuuu", Locale.US)
+            .withResolverStyle(ResolverStyle.STRICT);
+
+    /** Abbreviations that {@code date} prints for only one offset, unlike CST, CDT, IST and PST. */
+    private static final String PRINTED_ZONES = "WET+0 WEST+1 BST+1 CET+1 CEST+2 EET+2 EEST+3 MSK+3 SAST+2 HKT+8 JST+9"
+            + " KST+9 AWST+8 AEST+10 AEDT+11 NZST+12 NZDT+13 EDT-4 EST-5 MDT-6 MST-7 PDT-7 AKDT-8 AKST-9 HST-10";
+
+    private static final Pattern UNIT_WORD = Pattern.compile("(?i)(?<=\\d)(sec(ond)?|min(ute)?|hour|day|week)s?");
+    private static final Pattern WEEKS = Pattern.compile("^(\\d{1,4})w(?:(\\d{1,4})d)?");
 
     private TimeText() {}
 
@@ -43,26 +61,44 @@ final class TimeText {
 
     private static Duration age(String text) {
         String compact = UNIT_WORD
-                .matcher(text.replaceAll("(?<!\\d) | (?!\\d)", ""))
+                .matcher(text.replaceFirst("(?i)^an? ", "1").replaceAll("(?<!\\d) | (?!\\d)", ""))
                 .replaceAll(word -> word.group().substring(0, 1).toLowerCase(Locale.ROOT));
-        return GoDuration.withDays(compact)
+        String inDays = WEEKS.matcher(compact)
+                .replaceFirst(weeks -> (7 * Integer.parseInt(weeks.group(1))
+                                + (weeks.group(2) == null ? 0 : Integer.parseInt(weeks.group(2))))
+                        + "d");
+        return GoDuration.withDays(inDays)
                 .filter(age -> !age.isNegative())
-                .orElseThrow(
-                        () -> new IllegalArgumentException("it has no age such as 90s, 15m, 1h30m or 2d. " + FORMS));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("it has no age such as 90s, 15m, 1h30m, 2d or 1w. " + FORMS));
     }
 
     private static Instant absolute(String text, Instant now) {
-        Matcher parts = ABSOLUTE.matcher(text);
+        if (text.matches("@\\d{1,15}")) {
+            return Instant.ofEpochSecond(Long.parseLong(text.substring(1)));
+        }
+        boolean printed = PRINTED.matcher(text).matches();
+        Matcher parts = (printed ? PRINTED : ABSOLUTE).matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException("it is not a time. " + FORMS);
         }
-        ZoneId zone = zone(parts.group(3));
+        String name = parts.group("zone").strip();
+        Matcher offset =
+                Pattern.compile("(?:^| )" + Pattern.quote(name) + "([+-]\\d+)").matcher(PRINTED_ZONES);
+        ZoneId zone = zone(printed && offset.find() ? offset.group(1) : name);
         LocalDateTime local;
         try {
-            String clock = parts.group(2).replace(',', '.');
-            local = LocalDateTime.of(
-                    parts.group(1) == null ? LocalDate.ofInstant(now, zone) : LocalDate.parse(parts.group(1)),
-                    LocalTime.parse(clock.indexOf(':') == 1 ? "0" + clock : clock));
+            String day = Objects.requireNonNullElse(parts.group("day"), "today");
+            LocalDate date =
+                    switch (day.toLowerCase(Locale.ROOT)) {
+                        case "today" -> LocalDate.ofInstant(now, zone);
+                        case "yesterday" -> LocalDate.ofInstant(now, zone).minusDays(1);
+                        default ->
+                            printed
+                                    ? LocalDate.parse(day + parts.group("year") + parts.group("lateYear"), PRINTED_DAY)
+                                    : LocalDate.parse(day);
+                    };
+            local = date.atTime(clock(parts));
         } catch (DateTimeException e) {
             throw new IllegalArgumentException("there is no such date or time. " + FORMS, e);
         }
@@ -75,7 +111,17 @@ final class TimeText {
         return local.toInstant(offsets.get(0));
     }
 
-    /** Abbreviations are refused: CST is used in three parts of the world, and CET also for its summer time. */
+    private static LocalTime clock(Matcher parts) {
+        String clock = parts.group("clock").replace(',', '.');
+        LocalTime time = LocalTime.parse(clock.indexOf(':') == 1 ? "0" + clock : clock);
+        String half = parts.group("half");
+        return half == null
+                ? time
+                : time.withHour(half.equalsIgnoreCase("pm") ? 12 : 0)
+                        .with(ChronoField.CLOCK_HOUR_OF_AMPM, time.getHour());
+    }
+
+    /** Abbreviations are refused: CST is used in three parts of the world, and people write CET also in summer. */
     private static ZoneId zone(String text) {
         String upper = text.toUpperCase(Locale.ROOT);
         String problem = text.isEmpty() ? "it has no time zone" : "the zone '" + text + "' is unknown or ambiguous";
@@ -89,6 +135,6 @@ final class TimeText {
             throw new IllegalArgumentException(problem + ". " + FORMS, e);
         }
         throw new IllegalArgumentException(
-                problem + ". Add UTC, an offset such as +01:00, or a name such as Europe/Berlin");
+                problem + ". Write the zone as UTC, an offset such as +01:00, or a name such as Europe/Berlin");
     }
 }

@@ -112,9 +112,51 @@ final class ArchiveCommandsTest {
 
             assertThat(jangada(cluster, "get", "/", "--prefix").replace('\n', ' '))
                     .isEqualTo("/a/1 old /a/2 meanwhile /a/3 old /a/new new /a/same old ");
-            jangada(cluster, "backup", "recover", url(), "--prefix=/a/", "--revision=7", "--delete-new", "--yes");
+            ChildProcess.Finished partial = recover(cluster, "--revision=7", "--delete-new");
+            assertThat(partial.exitCode()).isOne();
+            assertThat(partial.output()).contains("their lease has ended: 1. Add --without-lease");
             assertThat(jangada(cluster, "get", "/", "--prefix").replace('\n', ' '))
                     .isEqualTo("/a/1 old /a/2 old /a/3 old /a/same old ");
+            assertThat(recover(cluster, "--revision=7").exitCode()).isOne();
+            assertThat(recover(cluster, "--revision=7", "--without-lease").exitCode())
+                    .isZero();
+            assertThat(jangada(cluster, "get", "/a/lock")).contains("old");
+            assertThat(recover(cluster, "--revision=7").output()).contains("no differences");
+        }
+    }
+
+    private ChildProcess.Finished recover(RealCluster cluster, String... options) {
+        String endpoint = "--endpoints=" + cluster.endpoints().get(0);
+        Stream<String> words =
+                Stream.of("backup", "recover", url(), "--prefix=/a/", "--yes", "--timeout=60000", endpoint);
+        return LocalCommand.run(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
+    }
+
+    @Test
+    void recoverWritesEachValueThatAPutAcceptsAndNamesTheOthers() throws IOException {
+        int limit = 100_000;
+        String largest = "x".repeat(limit);
+        List<String> limits = List.of("--max-request-bytes=" + limit, "--max-txn-ops=2");
+        try (RealCluster source = RealCluster.start(1, 0, folder, archiveFlags());
+                RealCluster target = RealCluster.start(1, 0, Files.createDirectory(folder.resolve("target")), limits)) {
+            String endpoint = "--endpoints=" + target.endpoints().get(0);
+            while (LocalCommand.run("put", "/b/2", largest, endpoint, "--timeout=60000")
+                    .output()
+                    .contains("too large")) {
+                largest = largest.substring(1);
+            }
+            awaitArchived(source);
+            jangada(source, "put", "/a/1", largest + "x");
+            jangada(source, "put", "/a/2", largest);
+            jangada(source, "put", "/a/3", "small");
+            awaitArchived(source);
+
+            ChildProcess.Finished result = recover(target, "--revision=4");
+            assertThat(result.output())
+                    .containsPattern("not written .*--max-request-bytes.*  /a/1")
+                    .contains("Wrote 2 of 3");
+            assertThat(result.exitCode()).isOne();
+            assertThat(jangada(target, "get", "/a/", "--prefix")).isEqualTo("/a/2\n" + largest + "\n/a/3\nsmall\n");
         }
     }
 
