@@ -319,7 +319,8 @@ def start_from_backup(kubelet, client, backup):
     archive = [f"--set=archive.url={url}", "--set=archive.secretName=store-archive",
                f"--set=archive.publicKey={run('age-keygen', '-y', key).strip()}"]
     kubelet.crash(0, 1, 2)
-    install(3, *archive)
+    install(3, *archive, "--set=serviceAccount.annotations.role=backup")
+    assert api("GET", "/api/v1/namespaces/default/serviceaccounts/store")["metadata"]["annotations"]["role"] == "backup"
     kubelet.down.clear()
     until("three pods start with an archive", is_whole)
     revision = client.call("kv/put", key="bGFzdA==")["header"]["revision"]

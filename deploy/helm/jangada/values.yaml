@@ -101,6 +101,10 @@ monitoring:
   enabled: false
   labels: {}
 
+serviceAccount:
+  # For example eks.amazonaws.com/role-arn, which gives the servers a role for the archive.
+  annotations: {}
+
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []

@@ -3,6 +3,9 @@ kind: ServiceAccount
 metadata:
   name: {{ include "jangada.name" . }}
   labels: {{- include "jangada.labels" . | nindent 4 }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 ---
 # The pods read their number, to distinguish a smaller cluster from a restart.
 apiVersion: rbac.authorization.k8s.io/v1
