@@ -39,7 +39,8 @@ class RecycledSegmentsTest {
             fill(log, 401, 520);
             assertThat(files(".spare")).as("spare segments are in use again").hasSizeLessThan(2);
             compact(log, 519);
-            assertThat(files(".spare")).hasSize(2);
+            assertThat(files(".spare")).hasSize(1);
+            assertThat(files("next.tmp")).hasSize(1);
         }
         try (SegmentedLog log = open(OPTIONS.withSpareSegments(1))) {
             assertThat(files(".spare")).hasSize(1);
@@ -48,6 +49,20 @@ class RecycledSegmentsTest {
         try (SegmentedLog log = open(OPTIONS.withSegmentBytes(32 << 10))) {
             assertThat(files(".spare")).as("of another size").isEmpty();
             assertThat(log.read(520, 520, 1_000)).containsExactly(entry(520));
+        }
+    }
+
+    @Test
+    void anEmptiedLogHasThreeFilesWhereverItEnds() throws IOException {
+        try (SegmentedLog log = open(OPTIONS)) {
+            for (int end = 260; end < 1100; end += 260) {
+                fill(log, end - 259L, end);
+                compact(log, end);
+                assertThat(files(".log").size()
+                                + files(".spare").size()
+                                + files("next.tmp").size())
+                        .isEqualTo(3);
+            }
         }
     }
 

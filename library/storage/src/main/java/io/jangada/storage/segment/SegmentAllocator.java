@@ -85,6 +85,7 @@ public final class SegmentAllocator implements Closeable {
 
     private void start(int bytes, boolean withHoles) throws IOException {
         if (prepared == null) {
+            spares.setNextPrepared(true);
             sparse = withHoles;
             long from = withHoles ? Blocks.startOf(bytes - 1L) : 0;
             prepared = CompletableFuture.supplyAsync(() -> fill(from, bytes), executor);
@@ -181,6 +182,7 @@ public final class SegmentAllocator implements Closeable {
             throw new IllegalStateException("no segment is being prepared");
         }
         prepared = null;
+        spares.setNextPrepared(false);
         try {
             return ready.join();
         } catch (CompletionException e) {

@@ -31,6 +31,8 @@ public final class SpareSegments {
     /** The number of spare segments, including those that are being renamed. */
     private int count;
 
+    private boolean nextIsPrepared;
+
     /**
      * Creates an empty collection.
      *
@@ -70,6 +72,11 @@ public final class SpareSegments {
         return spare;
     }
 
+    /** Sets whether the file of the next segment exists. It takes the place of a spare one, except the only one. */
+    synchronized void setNextPrepared(boolean prepared) {
+        nextIsPrepared = prepared;
+    }
+
     /** Excludes these segments from reuse. */
     synchronized void neverReuse(Set<Long> numbers) {
         excluded.addAll(numbers);
@@ -87,7 +94,7 @@ public final class SpareSegments {
             }
         }
         synchronized (this) {
-            if (count >= limit) {
+            if (count >= (nextIsPrepared && limit > 1 ? limit - 1 : limit)) {
                 return false;
             }
             count++;

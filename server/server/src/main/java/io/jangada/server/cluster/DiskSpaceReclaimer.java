@@ -2,6 +2,8 @@ package io.jangada.server.cluster;
 
 import io.jangada.api.NodeStatus;
 import io.jangada.api.RaftNode;
+import io.jangada.core.config.SnapshotLimits;
+import io.jangada.core.model.PeerProgress;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.KvCommands;
@@ -11,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +59,7 @@ public final class DiskSpaceReclaimer {
     }
 
     /**
-     * Frees the space of all compacted data, in the store and in the snapshots that link to its files.
+     * Frees the space of all compacted data, in the store, in the snapshots that link to its files, and in the log.
      *
      * @param snapshots the number of snapshots that the node keeps
      * @return whether the store could be rewritten
@@ -63,6 +67,7 @@ public final class DiskSpaceReclaimer {
     public static CompletableFuture<Boolean> defragment(
             LocalMember member, int snapshots, ScheduledExecutorService timer) {
         KeyValueStore store = member.store();
+        long committed = member.node().status().raft().commitIndex();
         CompletableFuture<Boolean> done =
                 store.physicalCompaction(store.compactRevision()).thenCompose(removed -> store.reclaimSpace());
         long timeoutNanos = member.limits().requestTimeout().toNanos();
@@ -72,10 +77,36 @@ public final class DiskSpaceReclaimer {
                             ? CompletableFuture.completedFuture(rewritten)
                             : member.requests()
                                     .proposeUrgently(NOTHING, System.nanoTime() + timeoutNanos, timer)
-                                    .thenCompose(response -> member.node().takeSnapshot())
+                                    .thenCompose(response -> snapshotWithoutLog(member.node(), committed))
                                     .thenApply(snapshot -> true));
         }
         return done;
+    }
+
+    /**
+     * Takes a snapshot that compacts the log up to about this index. A leader keeps the entries that a member lacks.
+     */
+    private static CompletableFuture<?> snapshotWithoutLog(RaftNode<?> node, long index) {
+        long common = index;
+        for (PeerProgress peer : node.progress()) {
+            // The log can grow until the snapshot, which would remove the next entries of an unreachable member.
+            boolean silent = peer.unheardForNanos() > node.settings().timing().electionTimeoutMinNanos();
+            common = Math.min(common, silent ? 0 : peer.matchIndex());
+        }
+        long kept = Math.max(0, node.status().raft().lastIndex() - common);
+        // Each of several concurrent calls adds back only its own share.
+        AtomicLong share = new AtomicLong();
+        changeTrailingEntries(node, entries -> entries - share.addAndGet(Math.max(0, entries - kept)));
+        return node.takeSnapshot()
+                .whenComplete((snapshot, failure) -> changeTrailingEntries(node, entries -> entries + share.get()));
+    }
+
+    private static void changeTrailingEntries(RaftNode<?> node, LongUnaryOperator change) {
+        node.reconfigure(settings -> {
+            SnapshotLimits limits = settings.snapshotLimits();
+            return settings.withSnapshotLimits(
+                    limits.withTrailingEntries(change.applyAsLong(limits.trailingEntries())));
+        });
     }
 
     /** Sets whether the store exceeds its quota. */

@@ -121,10 +121,17 @@ public final class ConfigReader {
                         number(Setting.SNAPSHOT_BYTES, 1 << 10, 1L << 40),
                         number(Setting.SNAPSHOT_CATCHUP_ENTRIES),
                         (int) number(Setting.MAX_SNAPSHOTS),
-                        number(Setting.DISK_RESERVE, 0, 1L << 50),
+                        reserveBytes(dataDir),
                         walDir(dataDir),
-                        new ArchiveConfig(this).read(dataDir, number(Setting.DISK_RESERVE, 0, 1L << 50))),
+                        new ArchiveConfig(this).read(dataDir, reserveBytes(dataDir))),
                 history());
+    }
+
+    private long reserveBytes(Path dataDir) {
+        return !given(Setting.DISK_RESERVE)
+                        && DataVolume.of(dataDir, walDir(dataDir)).isSmall()
+                ? DataVolume.LEAST_RESERVE_BYTES
+                : number(Setting.DISK_RESERVE, 0, 1L << 50);
     }
 
     /** Reads settings that count only at the first start. If they are invalid at a later start, uses the default. */
@@ -282,7 +289,7 @@ public final class ConfigReader {
                 new BackupSettings(
                         parse(Setting.BACKUP_FORMAT, text(Setting.BACKUP_FORMAT), BackupSettings::isForEtcd),
                         dataDir,
-                        number(Setting.DISK_RESERVE, 0, 1L << 50)));
+                        reserveBytes(dataDir)));
     }
 
     boolean given(Setting setting) {

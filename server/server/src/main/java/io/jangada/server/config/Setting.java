@@ -185,7 +185,8 @@ public enum Setting {
             "disk-reserve",
             "BYTES",
             "268435456",
-            "With less free space than this in the data folder's file system, the server rejects puts."),
+            "With less free space than this in the data folder's file system, the server rejects puts. The default"
+                    + " is halved on a file system of less than 768 MiB."),
     AUTO_COMPACTION_MODE(
             "auto-compaction-mode",
             "periodic|revision",

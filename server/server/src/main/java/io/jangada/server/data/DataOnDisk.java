@@ -5,6 +5,7 @@ import io.jangada.backup.store.FolderTree;
 import io.jangada.kv.KeyValueStore;
 import io.jangada.kv.engine.StoreDamage;
 import io.jangada.server.cluster.Identity;
+import io.jangada.server.config.DataVolume;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartException;
 import io.jangada.storage.disk.SegmentFolder;
@@ -41,6 +42,7 @@ public final class DataOnDisk implements ServerData {
             throw new StartException("jangada recover was interrupted before it raised the revision in " + place()
                     + ", so watches would miss changes. Repeat that command");
         }
+        checkVolume();
         Identity identity = FirstStart.identity(config, folder, tls);
         // This creates the folder of the log, so it must follow the decision whether this is the first start.
         if (config.storage().walDir() != null || Files.isDirectory(folder.log())) {
@@ -52,6 +54,23 @@ public final class DataOnDisk implements ServerData {
     @Override
     public Instant restoredAt() throws IOException {
         return new RestoreMark(folder.path()).time();
+    }
+
+    private void checkVolume() {
+        long reserve = config.storage().reserveBytes();
+        long bytes = DataVolume.of(config.dataDir(), config.storage().walDir()).bytes();
+        if (bytes < DataVolume.neededBytes(reserve)) {
+            boolean canLower = bytes >= DataVolume.neededBytes(0);
+            String problem = "the file system of the data (--data-dir, --wal-dir) has only " + (bytes >> 20)
+                    + " MiB, so a disk alarm might never end. With a --disk-reserve of " + reserve + " bytes, it needs "
+                    + (DataVolume.neededBytes(reserve) >> 20) + " MiB. Use a larger one"
+                    + (canLower ? ", or lower the reserve to " + DataVolume.LEAST_RESERVE_BYTES : "");
+            // Existing data must stay readable, and a reserve above the size is a way to rehearse the alarm.
+            if (!Files.isDirectory(folder.log()) && !(canLower && reserve > bytes)) {
+                throw new StartException(problem);
+            }
+            LOG.warn("{}", problem);
+        }
     }
 
     private void placeSegments() {

@@ -9,10 +9,15 @@ import io.jangada.etcd.rpc.CompactionRequest;
 import io.jangada.etcd.rpc.DeleteRangeRequest;
 import io.jangada.etcd.rpc.DeleteRangeResponse;
 import io.jangada.etcd.rpc.PutRequest;
+import io.jangada.ports.FreePorts;
+import io.jangada.verify.process.ChildProcess;
 import io.jangada.verify.process.HealthProbe;
+import io.jangada.verify.process.LocalCommand;
 import io.jangada.verify.process.MemberChannels;
+import io.jangada.verify.process.MetricsProbe;
 import io.jangada.verify.process.Mount;
 import io.jangada.verify.process.RealCluster;
+import io.jangada.verify.process.ServerCommand;
 import io.jangada.verify.process.ServerNode;
 import io.jangada.verify.process.Waiting;
 import java.nio.file.Path;
@@ -21,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +86,80 @@ final class FreedSpaceTest {
         }
     }
 
+    @Test
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
+    void theAlarmEndsOnASmallVolume() {
+        try (Mount disk = Mount.small(folder.resolve("n1"), 400);
+                RealCluster cluster = RealCluster.start(1, folder);
+                MemberChannels channels = new MemberChannels(cluster.endpoints())) {
+            disks.add(disk);
+            Status refusal = Status.OK;
+            while (refusal.isOk()) {
+                refusal = put(channels, 0);
+            }
+            assertThat(refusal.getDescription()).contains("database space exceeded");
+            deleteAndCompact(cluster, channels);
+            Waiting.until(
+                    "writes are accepted again",
+                    RELIEF_LIMIT,
+                    () -> put(channels, 0).isOk(),
+                    () -> report(cluster));
+        }
+    }
+
+    @Test
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
+    void aNewMemberRejectsAReserveWhoseAlarmCouldNotEnd() {
+        try (Mount disk = Mount.small(folder.resolve("n1"), 400)) {
+            List<String> flags = List.of(
+                    "--data-dir=" + disk.folder(),
+                    "--disk-reserve=" + RESERVE,
+                    "--listen-client-urls=http://127.0.0.1:" + FreePorts.next(),
+                    "--listen-peer-urls=http://127.0.0.1:" + FreePorts.next());
+            assertThat(ChildProcess.run(ServerCommand.server(List.of(), flags), folder, "", CALL_LIMIT)
+                            .output())
+                    .contains("it needs 416 MiB", "lower the reserve to 134217728");
+            try (RealCluster cluster = RealCluster.start(1, 0, folder, List.of("--disk-reserve=134217728"));
+                    MemberChannels channels = new MemberChannels(cluster.endpoints())) {
+                assertThat(put(channels, 0).isOk()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
+    void defragKeepsOnlyTheEntriesThatAMemberLacks() {
+        List<String> flags = List.of("--snapshot-count=10", "--election-timeout=3000");
+        try (RealCluster cluster = RealCluster.start(3, 0, folder, flags);
+                MemberChannels channels = new MemberChannels(cluster.endpoints())) {
+            int leader = cluster.awaitLeader(channels, RELIEF_LIMIT);
+            String endpoint = cluster.endpoints().get(leader);
+            DoubleSupplier first = () -> MetricsProbe.read(endpoint).getOrDefault("jangada_log_first_index", -1.0);
+            Runnable write = () -> IntStream.range(0, 12)
+                    .forEach(i -> assertThat(put(channels, leader).isOk()).isTrue());
+            Runnable defrag = () -> assertThat(LocalCommand.run("defrag", "--endpoints=" + endpoint)
+                            .exitCode())
+                    .isZero();
+            write.run();
+            Waiting.until(
+                    "the followers have the entries",
+                    RELIEF_LIMIT,
+                    () -> {
+                        defrag.run();
+                        return first.getAsDouble() > 12;
+                    },
+                    cluster::logs);
+
+            cluster.nodes().get((leader + 1) % 3).kill9();
+            double last = MetricsProbe.read(endpoint).getOrDefault("jangada_log_last_index", -1.0);
+            write.run();
+            defrag.run();
+            write.run();
+            // Entries of the cluster itself can move the limit, but by less than the 12 puts.
+            assertThat(first.getAsDouble()).isLessThan(last + 6);
+        }
+    }
+
     private void fill(RealCluster cluster, MemberChannels channels) {
         // The log takes two segments of 64 MiB and keeps them.
         disks.forEach(disk -> disk.leave(RESERVE + 224 * MEGABYTE));
@@ -97,14 +178,14 @@ final class FreedSpaceTest {
     private void deleteAndCompact(RealCluster cluster, MemberChannels channels) {
         long deleted = 0;
         for (int from = 0; from < next; from += KEYS_PER_DELETION) {
-            int member = from / KEYS_PER_DELETION % 3;
+            int member = from / KEYS_PER_DELETION % disks.size();
             DeleteRangeResponse response = channels.kv(member, CALL_LIMIT)
                     .deleteRange(DeleteRangeRequest.newBuilder()
                             .setKey(key(from))
                             .setRangeEnd(key(from + KEYS_PER_DELETION))
                             .build());
             deleted += response.getDeleted();
-            channels.kv((member + 1) % 3, CALL_LIMIT)
+            channels.kv((member + 1) % disks.size(), CALL_LIMIT)
                     .compact(CompactionRequest.newBuilder()
                             .setRevision(response.getHeader().getRevision())
                             .setPhysical(true)
