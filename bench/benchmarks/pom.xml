@@ -71,6 +71,17 @@
       <artifactId>jangada-etcd-proto</artifactId>
     </dependency>
     <dependency>
+      <!-- Only to create an archive. -->
+      <groupId>io.jangada</groupId>
+      <artifactId>jangada-backup</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- Only for the load generator. The server and its libraries stay off the class path of measured nodes. -->
       <groupId>io.jangada</groupId>
       <artifactId>jangada-cli</artifactId>

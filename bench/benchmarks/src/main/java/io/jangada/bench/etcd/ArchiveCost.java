@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Measures updates without and with continuous backups to a folder, and the replay of these updates. */
@@ -64,7 +65,7 @@ public record ArchiveCost(ServerProgram server, LargeStore.Size size, Duration w
 
     private double replaySeconds(String url, Path folder) throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        server.run("backup", "history", url, KubernetesKeys.key(0).toStringUtf8(), "--temp-dir=" + folder);
+        server.run(Map.of(), "backup", "history", url, KubernetesKeys.key(0).toStringUtf8(), "--temp-dir=" + folder);
         return (System.nanoTime() - begin) / 1e9;
     }
 }

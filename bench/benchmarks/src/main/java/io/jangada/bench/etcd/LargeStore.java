@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,7 @@ public final class LargeStore {
                 "backup",
                 true,
                 () -> server.run(
+                        Map.of(),
                         "snapshot",
                         "save",
                         folder.resolve("backup").toString(),

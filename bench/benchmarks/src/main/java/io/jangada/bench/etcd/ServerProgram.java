@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A program with the flags and the API of etcd: etcd itself, or the server of Jangada.
@@ -41,15 +42,18 @@ public record ServerProgram(String title, String program, String javaOptions) {
         return List.of("env", "-u", "JANGADA_MEMORY", "JANGADA_JAVA_OPTS=" + javaOptions, program);
     }
 
-    /** Runs a command of {@code jangada}. */
-    void run(String... words) throws IOException, InterruptedException {
+    /** Runs a command of {@code jangada} with further environment variables, and returns its output. */
+    String run(Map<String, String> variables, String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(words));
         command.add(0, Path.of(program).resolveSibling("../jangada").toString());
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(variables);
+        Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
             throw new IOException("'jangada " + String.join(" ", words) + "' has failed: " + output);
         }
+        return output;
     }
 
     /** Returns the version and the flags for the report. Call this before the program is measured. */

@@ -9,6 +9,7 @@ import io.jangada.bench.etcd.KubernetesLoad;
 import io.jangada.bench.etcd.KubernetesRun;
 import io.jangada.bench.etcd.KubernetesTables;
 import io.jangada.bench.etcd.LargeStore;
+import io.jangada.bench.etcd.RestoreCost;
 import io.jangada.bench.etcd.ServerProgram;
 import io.jangada.bench.etcd.SteadyState;
 import io.jangada.bench.measure.Medians;
@@ -60,11 +61,12 @@ public final class ComparisonBench extends ReportCommand {
             names = "--only",
             paramLabel = "PART",
             split = ",",
-            description = "The loads to measure (default: all except follower, remote, idle, steady, footprint, large"
-                    + " and archive). For libraries: closed, and open, which includes closed. For Jangada: follower and"
-                    + " remote. With --groups: closed and idle. For servers: put, range, txn; kubernetes, which is"
+            description = "The loads to measure (default: all except follower, remote, idle, steady, footprint, large,"
+                    + " archive and restore). For libraries: closed, and open, which includes closed. For Jangada:"
+                    + " follower and remote. With --groups: closed and idle. For servers: put, range, txn;"
+                    + " kubernetes, which is"
                     + " update, update-1, get, get-1, list, page, count, first-page, lease and small-put; steady;"
-                    + " footprint; large and archive, which measure only Jangada.")
+                    + " footprint; large, archive and restore, which measure only Jangada.")
     private Set<Part> selected = EnumSet.noneOf(Part.class);
 
     @Option(
@@ -243,7 +245,7 @@ public final class ComparisonBench extends ReportCommand {
     }
 
     private boolean measuresSizes() {
-        return selected.contains(Part.FOOTPRINT) || selected.contains(Part.LARGE) || selected.contains(Part.ARCHIVE);
+        return Stream.of(Part.FOOTPRINT, Part.LARGE, Part.ARCHIVE, Part.RESTORE).anyMatch(selected::contains);
     }
 
     private List<Table> measureSizes() throws InterruptedException {
@@ -262,6 +264,9 @@ public final class ComparisonBench extends ReportCommand {
             LargeStore.Size size = new LargeStore.Size(positive("--members", members), keys, valueBytes, seconds());
             ArchiveCost cost = new ArchiveCost(jangada(keys), size, Duration.ofSeconds(serverWarmUpSeconds));
             tables.addAll(repeat("the archive", () -> cost.run(folder())));
+        }
+        if (selected.contains(Part.RESTORE)) {
+            tables.addAll(repeat("the restore", () -> new RestoreCost(jangada(0)).run(folder())));
         }
         return tables;
     }

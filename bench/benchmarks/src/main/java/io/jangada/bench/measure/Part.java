@@ -27,7 +27,8 @@ public enum Part {
     STEADY,
     FOOTPRINT,
     LARGE,
-    ARCHIVE;
+    ARCHIVE,
+    RESTORE;
 
     /** Returns the name on the command line. */
     @Override
