@@ -195,5 +195,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has seen a gap in the archive: some past moments cannot be restored."
+          summary: "{{ $labels.instance }} has seen a gap, a loss or a clock jump: some past moments cannot be restored."
           remedy: docs/server/alerts.md#jangadabackupgap
