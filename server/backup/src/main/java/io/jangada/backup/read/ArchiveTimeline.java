@@ -361,7 +361,8 @@ public final class ArchiveTimeline {
                             ? "That moment is in a gap"
                                     + (goal.hasTime() ? ", or the times of the changes near it are unknown" : "")
                             : isComplete()
-                                    ? "The timeline ends before that moment, and can lack later changes. If its cluster runs,"
+                                    ? "The timeline ends before that moment, and can lack later changes."
+                                            + " If its cluster runs,"
                                             + " check 'jangada status', and repeat the command after backup-interval"
                                     : "After a gap, it has no full backup yet");
         }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchiveKeys;
+import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ObjectReader;
 import io.jangada.backup.format.TimelineName;
@@ -106,6 +107,14 @@ public final class BackupArchive implements AutoCloseable {
         }
         List<ArchiveTimeline> found =
                 possible.stream().filter(timeline -> timeline.has(goal)).toList();
+        for (int i = 1; goal.hasTime() && i < found.size(); i++) {
+            ArchiveObject one = found.get(0).periodOf(goal);
+            ArchiveObject other = found.get(i).periodOf(goal);
+            if (one.to().index() < other.from().index()
+                    || other.to().index() < one.from().index()) {
+                throw ArchiveTimeline.wrongClock(goal, List.of(one, other));
+            }
+        }
         if (!found.isEmpty()) {
             return found.get(0);
         }

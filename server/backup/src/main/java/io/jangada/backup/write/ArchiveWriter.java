@@ -38,7 +38,6 @@ final class ArchiveWriter {
     private final ArchiveSettings settings;
     private final RecordingStore source;
     private final ArchivingMember member;
-    private final ObjectStore objects;
     private final TimelineChoice timelines;
     private final SegmentUpload segments;
     final FullBackups fulls;
@@ -71,7 +70,6 @@ final class ArchiveWriter {
         this.startNanos = source.clock.nanoTime();
         this.progressNanos = source.clock.nanoTime();
         this.member = member;
-        this.objects = objects;
         this.timelines = new TimelineChoice(objects, source, member, settings.url());
         this.segments = new SegmentUpload(settings, objects, source);
         this.fulls = new FullBackups(settings, objects, source, background);

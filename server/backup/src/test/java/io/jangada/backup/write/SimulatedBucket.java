@@ -5,6 +5,7 @@ import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectStore;
 import io.jangada.backup.write.SimulatedHistory.Step;
+import io.jangada.kv.model.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,11 @@ final class SimulatedBucket implements ObjectStore {
     }
 
     /** An object, with the newest change that its name includes. */
-    record Stored(byte[] bytes, @Nullable ArchiveObject object, Step step, SimulatedCluster writer, long millis) {}
+    record Stored(Bytes content, Step step, SimulatedCluster writer, long millis) {
+        byte[] bytes() {
+            return content.array();
+        }
+    }
 
     final NavigableMap<String, Stored> objects = new TreeMap<>();
 
@@ -129,8 +134,7 @@ final class SimulatedBucket implements ObjectStore {
                 throw new AssertionError("plain text in an encrypted archive: " + name);
             }
             Stored stored = new Stored(
-                    content.ranges().open(0, content.bytes()).readAllBytes(),
-                    object,
+                    Bytes.wrap(content.ranges().open(0, content.bytes()).readAllBytes()),
                     member.step.at(object == null ? 0 : object.to().index()),
                     member.cluster,
                     world.epochMillis());

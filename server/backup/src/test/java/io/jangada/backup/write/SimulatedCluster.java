@@ -11,6 +11,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.step.WriteBatch;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
+import io.jangada.kv.model.Bytes;
 import io.jangada.storage.SegmentedLog;
 import io.jangada.storage.SnapshotFiles;
 import io.jangada.storage.SnapshotOptions;
@@ -35,10 +36,10 @@ final class SimulatedCluster {
     long firstFullMillis = Long.MAX_VALUE;
 
     /** The durable state of a store. The node applies later entries again after a restart. */
-    record Flushed(long index, long term, byte[] state) implements StateSnapshot {
+    record Flushed(long index, long term, Bytes state) implements StateSnapshot {
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            out.write(state);
+            out.write(state.array());
         }
 
         @Override
@@ -50,7 +51,7 @@ final class SimulatedCluster {
             try (BackupState state = store.backup()) {
                 state.writeTo(bytes);
             }
-            return new Flushed(store.lastApplied(), store.lastAppliedTerm(), bytes.toByteArray());
+            return new Flushed(store.lastApplied(), store.lastAppliedTerm(), Bytes.wrap(bytes.toByteArray()));
         }
     }
 

@@ -61,7 +61,10 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
         this.host = host;
         this.world = cluster.world;
         if (host.flushed != null) {
-            store.restore(host.flushed.index(), host.flushed.term(), new ByteArrayInputStream(host.flushed.state()));
+            store.restore(
+                    host.flushed.index(),
+                    host.flushed.term(),
+                    new ByteArrayInputStream(host.flushed.state().array()));
         }
         step = world.history.of(store);
         ArchiveSettings settings = world.settings(host.forgetsKey);
