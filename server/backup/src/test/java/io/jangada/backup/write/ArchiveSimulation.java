@@ -157,6 +157,8 @@ final class ArchiveSimulation implements Clock {
         for (int i = 0; i < 4; i++) {
             after(chance.between(0, CHAOS_MILLIS + 10_000), () -> checks.restoresAreExact(2));
         }
+        // The alert about different clocks ends with the next segment.
+        after(CHAOS_MILLIS + 15_000, () -> load(cluster));
         // A leader looks for lost objects once in 60 intervals.
         pass(CHAOS_MILLIS + (has(Trouble.LOST_OBJECT, Trouble.LYING_STORE) ? 80_000 : 28_000));
         checks.restoresAreExact(8);

@@ -49,7 +49,10 @@ final class RestoreChecks implements ReplayReport {
 
     private Step restore(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
         try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
-            replay.runTo(RestorePlan.of(archive, timeline, goal).goal());
+            // A timeline that has lost all its marks looks like one of release 0.4.0, whose plan has a warning.
+            boolean losesMarks = world.has(Trouble.LYING_STORE, Trouble.LOST_OBJECT);
+            replay.runTo(
+                    losesMarks ? goal : RestorePlan.of(archive, timeline, goal).goal());
             return world.history.of(replay.store());
         }
     }
@@ -164,8 +167,10 @@ final class RestoreChecks implements ReplayReport {
         boolean forks = world.has(Trouble.DRILL, Trouble.OLD_IMAGE) || world.bucket.wroteAfterLoss;
         try (BackupArchive archive = open(
                 world.key < 0 ? ArchiveKeys.NONE : world.fixture.secretKeys().get(world.key))) {
-            ArchiveTimeline timeline =
-                    forks || losesObjects ? archive.named(written.get(0)) : archive.timelineOf(RestoreGoal.LATEST, 0);
+            // After a gap, it is possible that no member can compare the end of the previous timeline.
+            ArchiveTimeline timeline = forks || losesObjects || (alert && mayLose)
+                    ? archive.named(written.get(0))
+                    : archive.timelineOf(RestoreGoal.LATEST, 0);
             require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
             // A wrong clock causes an alert, but must not cause a loss.
             if (!forks && !(alert && mayLose)) {
@@ -188,7 +193,12 @@ final class RestoreChecks implements ReplayReport {
         long oldest = world.retention.isZero() ? 0 : world.epochMillis() - world.retention.toMillis();
         oldest = Math.max(oldest, startMillis);
         // After these faults, a member that has applied a change late can write it. Only its revision selects it then.
-        boolean timed = !world.has(Trouble.POWER_LOSS, Trouble.PARTITION, Trouble.LATE_MEMBER, Trouble.CLOCK_JUMP)
+        boolean timed = !world.has(
+                        Trouble.POWER_LOSS,
+                        Trouble.PARTITION,
+                        Trouble.LATE_MEMBER,
+                        Trouble.CLOCK_JUMP,
+                        Trouble.SMALL_BUFFER)
                 && (world.cluster.hosts.size() == 1
                         || !world.has(
                                 Trouble.KILL,
