@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ArchiveWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWriter.class);
+    private static final String WRONG_CLOCK = "the newest times in the archive contradict the clock of this member,"
+            + " so --time is unreliable. Synchronize the clocks of all members";
 
     /** Times in intervals. A round comes twice in an interval, which leaves the other half for the upload. */
     private static final double ROUND = 0.5;
@@ -45,6 +47,7 @@ final class ArchiveWriter {
     private final long startNanos;
 
     private volatile String problem = "";
+    private volatile boolean clocksDiffer;
     private @Nullable TimelineCursor cursor;
 
     /** The last segment of this member. */
@@ -80,7 +83,8 @@ final class ArchiveWriter {
 
     /** Returns the current state without waiting. Thread-safe. */
     ArchiveStatus status() {
-        return lag.status(problem.isEmpty() ? fulls.problem() : problem);
+        String failure = problem.isEmpty() ? fulls.problem() : problem;
+        return lag.status(failure.isEmpty() && clocksDiffer ? WRONG_CLOCK : failure);
     }
 
     /** Does the work that is due. The last step of a member writes all its changes. */
@@ -148,10 +152,11 @@ final class ArchiveWriter {
         } else if (facts.leads() && !last && (current == null || !current.isAhead())) {
             startChain(facts, current);
         }
-        if (current != null && current.clocksDiffer()) {
-            throw new ArchiveException("the newest times in the archive contradict the clock of this member, so --time"
-                    + " is unreliable. Synchronize the clocks of all members");
+        boolean differ = cursor != null && cursor.clocksDiffer();
+        if (differ && !clocksDiffer) {
+            LOG.warn(WRONG_CLOCK);
         }
+        clocksDiffer = differ;
     }
 
     private void requireKey(@Nullable ArchiveObject head) throws IOException {
