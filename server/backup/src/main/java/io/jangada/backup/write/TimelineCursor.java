@@ -113,7 +113,11 @@ final class TimelineCursor {
             ahead = segment.to().index() > source.lastApplied();
             if (!ahead && (head == null || segment.name().compareTo(head.name()) > 0)) {
                 match = compare(segment);
-                shared = match.compareTo(Match.PLAUSIBLE) >= 0 ? segment : shared;
+                // A compacted start has only its revision to compare, which is too little for a link.
+                boolean compared = !segment.isPoint()
+                        || segment.equals(memory.newest())
+                        || segment.to().revision() >= source.store.compactRevision();
+                shared = compared && match.compareTo(Match.PLAUSIBLE) >= 0 ? segment : shared;
                 head = segment;
             }
             headIsListed |= segment.equals(head);
@@ -133,7 +137,7 @@ final class TimelineCursor {
             if (id != null && id != to.id()) {
                 return Match.FOREIGN;
             }
-            return id != null && fitsRevision(to) ? Match.PLAUSIBLE : withoutEvidence;
+            return fitsRevision(to) ? Match.PLAUSIBLE : withoutEvidence;
         }
         PointIds id = new PointIds(secret, segment.from().id());
         AtomicBoolean proven = new AtomicBoolean(match == Match.PROVEN);
