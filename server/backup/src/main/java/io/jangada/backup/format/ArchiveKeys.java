@@ -22,15 +22,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Keys of age (age-encryption.org/v1): the public ones of a server, or the secret ones of a command. */
 public final class ArchiveKeys {
     public static final ArchiveKeys NONE = new ArchiveKeys(List.of());
 
+    /** The explicit choice to write plain text, even to an encrypted archive. */
+    public static final ArchiveKeys PLAIN_TEXT = new ArchiveKeys(List.of());
+
     private static final Pattern SECRET = Pattern.compile("AGE-SECRET-KEY-1[0-9A-Z]+");
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final List<String> keys;
+
+    /** Creating the readers takes longer than decrypting a segment. */
+    private @Nullable List<RecipientStanzaReader> readers;
 
     private ArchiveKeys(List<String> keys) {
         this.keys = keys;
@@ -38,6 +45,9 @@ public final class ArchiveKeys {
 
     /** Throws {@link IllegalArgumentException} if a key is invalid. The message does not repeat the key. */
     public static ArchiveKeys ofPublic(List<String> keys) {
+        if (keys.equals(List.of("none"))) {
+            return PLAIN_TEXT;
+        }
         if (keys.stream().anyMatch(key -> key.toUpperCase(Locale.ROOT).contains("SECRET"))) {
             throw new IllegalArgumentException("it is a secret key, which no server should have. Set the public key,"
                     + " which 'age-keygen -y FILE' prints");
@@ -96,11 +106,11 @@ public final class ArchiveKeys {
     }
 
     /** @param source must fill each buffer that it is given, unless it ends */
-    InputStream decrypt(ArchiveObject object, InputStream source) throws IOException {
+    synchronized InputStream decrypt(ArchiveObject object, InputStream source) throws IOException {
         if (keys.isEmpty()) {
             throw new ArchiveException("the archive is encrypted. Name the file with its secret key: --identity FILE");
         }
-        return Age.decrypt(keys, object, source);
+        return Age.decrypt(this, object, source);
     }
 
     /** Only this class loads the library. */
@@ -129,10 +139,13 @@ public final class ArchiveKeys {
             return readers;
         }
 
-        static InputStream decrypt(List<String> keys, ArchiveObject object, InputStream source) throws IOException {
+        static InputStream decrypt(ArchiveKeys secret, ArchiveObject object, InputStream source) throws IOException {
             try {
+                if (secret.readers == null) {
+                    secret.readers = readers(secret.keys);
+                }
                 return Channels.newInputStream(new StandardDecryptingChannelFactory()
-                        .newDecryptingChannel(Channels.newChannel(source), readers(keys)));
+                        .newDecryptingChannel(Channels.newChannel(source), secret.readers));
             } catch (UnsupportedRecipientStanzaException e) {
                 throw new DamagedObjectException(
                         object,

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary store that repeats the history of a cluster. It needs the memory and disk space of a member. Not
@@ -46,10 +47,13 @@ public final class ArchiveReplay implements AutoCloseable {
     private final BackupArchive archive;
     private final ArchiveTimeline timeline;
     private final ReplayReport report;
-    private final Path folder;
+    private final @Nullable Path folder;
     private final KeyValueStore store;
     private ArchivePoint position = new ArchivePoint(0, 0, 0, 0);
     private long batchBytes;
+
+    /** Whether the position omits entries without changes, so that all times of one state give one index. */
+    private boolean endsAtChange;
 
     /** Creates the store in a new subfolder, which {@link #close} deletes. */
     public ArchiveReplay(BackupArchive archive, ArchiveTimeline timeline, Path parent, ReplayReport report)
@@ -68,6 +72,15 @@ public final class ArchiveReplay implements AutoCloseable {
         store.responses().enable();
     }
 
+    /** Creates the store in memory. */
+    public ArchiveReplay(BackupArchive archive, ArchiveTimeline timeline, ReplayReport report) {
+        this.archive = archive;
+        this.timeline = timeline;
+        this.report = report;
+        this.folder = null;
+        this.store = KeyValueStore.inMemory();
+    }
+
     public KeyValueStore store() {
         return store;
     }
@@ -83,11 +96,19 @@ public final class ArchiveReplay implements AutoCloseable {
      */
     public void runTo(RestoreGoal goal) throws IOException {
         ArchiveSpan span = timeline.spanOf(goal);
-        Iterator<ArchiveObject> bases = span.basesOf(goal).iterator();
+        // Times need not grow, so they count only inside the segment that has the goal.
+        ArchiveObject period = goal.hasTime() ? timeline.periodOf(goal) : null;
+        RestoreGoal border =
+                period == null ? goal : RestoreGoal.ofIndex(period.from().index());
+        Iterator<ArchiveObject> bases = span.basesOf(border).iterator();
         while (!tryLoad(bases.next(), bases.hasNext(), span)) {
             report.warn("starting from an earlier full backup");
         }
-        apply(span.segmentsAfter(position), goal, Observer.NONE);
+        endsAtChange = period != null;
+        apply(span.segmentsAfter(position), border, Observer.NONE);
+        if (period != null && period.kind() == ArchiveObject.Kind.CHANGES) {
+            apply(List.of(period), goal, Observer.NONE);
+        }
     }
 
     private boolean tryLoad(ArchiveObject full, boolean hasAlternative, ArchiveSpan span) throws IOException {
@@ -103,7 +124,7 @@ public final class ArchiveReplay implements AutoCloseable {
             throw new ArchiveException(e.getMessage() + ". "
                     + (earlier < 0
                             ? "There is no earlier full backup"
-                            : ArchiveTimeline.latestRestorable(
+                            : timeline.latestRestorable(
                                     timeline.spans().get(earlier).last())));
         }
     }
@@ -132,6 +153,7 @@ public final class ArchiveReplay implements AutoCloseable {
         List<ArchiveObject> needed = segments.stream()
                 .takeWhile(segment -> !goal.isReachedAt(segment.from()))
                 .toList();
+        archive.reader().expect(needed);
         for (int i = 0; i < needed.size(); i++) {
             progress("Replaying the changes", i, needed.size());
             ArchivePoint before = position;
@@ -140,7 +162,7 @@ public final class ArchiveReplay implements AutoCloseable {
                     return;
                 }
             } catch (DamagedObjectException e) {
-                throw new ArchiveException(e.getMessage() + ". " + ArchiveTimeline.latestRestorable(before));
+                throw new ArchiveException(e.getMessage() + ". " + timeline.latestRestorable(before));
             }
         }
     }
@@ -151,12 +173,12 @@ public final class ArchiveReplay implements AutoCloseable {
             ArchivedChange change = next(segment, data);
             while (change.timeMillis() <= goal.timeMillis() && position.revision() < goal.revision()) {
                 if (change.index() > goal.index()) {
-                    // The goal is the end of another writer's segment.
+                    // The goal can be an entry that is not a change.
                     position = new ArchivePoint(goal.index(), position.timeMillis(), position.revision(), 0);
                     break;
                 }
                 if (change.command().isEmpty()) {
-                    position = segment.to();
+                    position = endsAtChange ? position : segment.to();
                     endBatch(observer);
                     if (comparesHash) {
                         compareSample(segment, data);
@@ -164,11 +186,24 @@ public final class ArchiveReplay implements AutoCloseable {
                     return true;
                 }
                 applyChange(segment, change, observer);
-                change = next(segment, data);
+                change = following(change, segment, data, goal);
+            }
+            while (goal.hasTime() && !change.command().isEmpty()) {
+                change = following(change, segment, data, goal);
             }
             endBatch(observer);
             return false;
         });
+    }
+
+    /** In a segment of release 0.4.0, the time can go back. */
+    private static ArchivedChange following(
+            ArchivedChange before, ArchiveObject segment, InputStream data, RestoreGoal goal) throws IOException {
+        ArchivedChange change = next(segment, data);
+        if (goal.hasTime() && change.timeMillis() < before.timeMillis() - ArchivePoint.TOLERANCE_MILLIS) {
+            throw ArchiveTimeline.wrongClock(goal, List.of(segment));
+        }
+        return change;
     }
 
     private static ArchivedChange next(ArchiveObject segment, InputStream data) throws IOException {
@@ -222,7 +257,9 @@ public final class ArchiveReplay implements AutoCloseable {
         try {
             store.close();
         } finally {
-            FolderTree.delete(folder);
+            if (folder != null) {
+                FolderTree.delete(folder);
+            }
         }
     }
 }

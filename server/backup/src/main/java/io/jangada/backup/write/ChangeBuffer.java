@@ -2,26 +2,23 @@ package io.jangada.backup.write;
 
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
+import io.jangada.api.spi.Clock;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.DiskRoom;
 import io.jangada.kv.model.Bytes;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
+import io.jangada.storage.disk.Disk;
+import io.jangada.storage.disk.DiskFile;
 import java.io.EOFException;
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -41,13 +38,16 @@ final class ChangeBuffer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeBuffer.class);
     private static final Pattern NAME = Pattern.compile("([0-8]\\d{18})\\.changes");
     private static final long MAX_FILE_BYTES = 4 << 20;
-    private static final int BUFFER_BYTES = 128 << 10;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Deleting many files at once would delay commands. */
     private static final int MAX_DELETIONS = 8;
 
+    final ChangeTimes times;
+
     private final Path folder;
+    private final Disk disk;
+    private final Clock clock;
     private final long limitBytes;
     private final DiskRoom room;
 
@@ -60,36 +60,44 @@ final class ChangeBuffer implements AutoCloseable {
     private long fileBytes;
     private long last;
     private long lastChange;
+    private long lastMillis;
 
     /** The changes up to this index are unusable. */
     private long floor;
 
-    private long retryNanos = System.nanoTime();
+    private long retryNanos;
     private boolean drops;
     private boolean closed;
 
-    /** Receives changes, and returns whether the reading continues. */
+    /** Receives each change with the period that it ends, and returns whether the reading continues. */
     @FunctionalInterface
     interface Reader {
-        boolean accept(ArchivedChange change) throws IOException;
+        boolean accept(ArchivedChange change, ChangeTimes.Period before) throws IOException;
     }
 
     /** Opens the buffer of a store that has applied the entries up to this index. */
-    ChangeBuffer(ArchiveSettings settings, long applied) throws IOException {
-        this.folder = PrivateFiles.createFolders(settings.folder());
+    ChangeBuffer(ArchiveSettings settings, Disk disk, Clock clock, long applied) throws IOException {
+        this.folder = settings.folder();
+        this.disk = disk;
+        this.clock = clock;
+        this.times = new ChangeTimes(clock);
         this.limitBytes = settings.bufferBytes();
         this.room = settings.room();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
-            for (Path file : all) {
-                Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()) {
-                    files.put(Long.parseLong(name.group(1)), Files.size(file));
+        this.retryNanos = clock.nanoTime();
+        for (String file : disk.list()) {
+            Matcher name = NAME.matcher(file);
+            if (name.matches()) {
+                try (DiskFile opened = disk.open(file)) {
+                    files.put(Long.parseLong(name.group(1)), opened.size());
                 }
             }
         }
+        files.tailMap(Objects.requireNonNullElse(files.floorKey(applied), 0L))
+                .keySet()
+                .forEach(this::recallTimes);
         // The node applies later entries again. After the loss of a log, they can be other ones.
         while (!files.isEmpty() && files.lastKey() > applied) {
-            Files.delete(path(files.pollLastEntry().getKey()));
+            disk.delete(nameOf(files.pollLastEntry().getKey()));
         }
         if (!files.isEmpty()) {
             continueNewestFile(applied);
@@ -99,12 +107,22 @@ final class ChangeBuffer implements AutoCloseable {
         }
     }
 
+    private void recallTimes(long file) {
+        try (InputStream in = DiskStreams.reading(disk.open(nameOf(file)))) {
+            for (ArchivedChange change = ArchivedChange.read(in); change != null; change = ArchivedChange.read(in)) {
+                times.recall(change);
+            }
+        } catch (IOException e) {
+            LOG.debug("the end of {} is incomplete", nameOf(file), e);
+        }
+    }
+
     private void continueNewestFile(long applied) throws IOException {
-        Path file = path(files.lastKey());
+        String file = nameOf(files.lastKey());
         last = files.lastKey();
         lastChange = last;
         boolean reachesApplied = false;
-        try (InputStream in = open(file)) {
+        try (InputStream in = DiskStreams.reading(disk.open(file))) {
             ArchivedChange change = ArchivedChange.read(in);
             for (; change != null && change.index() <= applied; change = ArchivedChange.read(in)) {
                 count(change);
@@ -113,16 +131,24 @@ final class ChangeBuffer implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("the end of {} is incomplete", file, e);
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(fileBytes);
-        }
-        out = new BufferedOutputStream(new FileOutputStream(file.toFile(), true), BUFFER_BYTES);
+        DiskFile newest = disk.open(file);
+        out = DiskStreams.writing(newest, fileBytes);
+        newest.truncate(fileBytes);
         if (reachesApplied) {
             endBatch(applied);
         }
     }
 
-    synchronized void append(ArchivedChange change) {
+    /** Appends a change with its time. A record without a command precedes it if the time before it is in doubt. */
+    synchronized void append(ArchivedChange change, long term) {
+        ChangeTimes.Period before = times.endWith(change, term);
+        if (before.sinceMillis() != lastMillis) {
+            append(ArchivedChange.of(last, 0, before.sinceMillis(), Bytes.EMPTY));
+        }
+        append(change.at(before.untilMillis()));
+    }
+
+    private void append(ArchivedChange change) {
         count(change);
         try {
             if (out != null) {
@@ -136,6 +162,7 @@ final class ChangeBuffer implements AutoCloseable {
     private void count(ArchivedChange change) {
         last = change.index();
         lastChange = change.command().isEmpty() ? lastChange : last;
+        lastMillis = change.timeMillis() == 0 ? lastMillis : change.timeMillis();
         fileBytes += change.bytes();
     }
 
@@ -153,7 +180,7 @@ final class ChangeBuffer implements AutoCloseable {
                     beginFile();
                     shrink();
                 }
-            } else if (System.nanoTime() - retryNanos >= 0) {
+            } else if (clock.nanoTime() - retryNanos >= 0) {
                 restart(last);
             }
         } catch (IOException e) {
@@ -174,6 +201,8 @@ final class ChangeBuffer implements AutoCloseable {
         // The entries up to here are unknown, so they count as changes.
         lastChange = index;
         floor = 0;
+        lastMillis = 0;
+        times.skipTo(index);
         try {
             if (!closed) {
                 PrivateFiles.createFolders(folder);
@@ -185,14 +214,17 @@ final class ChangeBuffer implements AutoCloseable {
     }
 
     private void beginFile() throws IOException {
-        out = new BufferedOutputStream(PrivateFiles.replace(path(last)), BUFFER_BYTES);
+        out = DiskStreams.writing(disk.create(nameOf(last)), 0);
         files.put(last, 0L);
-        fileBytes = 0;
+        ArchivedChange start = ArchivedChange.of(last, 0, lastMillis, Bytes.EMPTY);
+        start.writeTo(out);
+        out.flush();
+        fileBytes = start.bytes();
     }
 
     private void fail(IOException failure) {
         LOG.warn("cannot keep changes for the archive: {}", FileErrors.explained(folder + ": " + failure, failure));
-        retryNanos = System.nanoTime() + RETRY_NANOS;
+        retryNanos = clock.nanoTime() + RETRY_NANOS;
         discard();
     }
 
@@ -241,9 +273,9 @@ final class ChangeBuffer implements AutoCloseable {
     }
 
     private void deleteOldest() {
-        Path file = path(files.pollFirstEntry().getKey());
+        String file = nameOf(files.pollFirstEntry().getKey());
         try {
-            Files.deleteIfExists(file);
+            disk.delete(file);
         } catch (IOException e) {
             LOG.warn("cannot delete {}", file, e);
         }
@@ -264,27 +296,36 @@ final class ChangeBuffer implements AutoCloseable {
         return lastChange;
     }
 
+    /** Returns the first change after an index and up to another one, or null. */
+    @Nullable
+    ArchivedChange firstChange(long after, long upTo) throws IOException {
+        List<ArchivedChange> first = new ArrayList<>();
+        read(after, upTo, (change, before) -> !first.add(change));
+        return first.isEmpty() ? null : first.get(0);
+    }
+
     /** Reads the changes after an index, up to one that the store has applied. */
     void read(long after, long upTo, Reader reader) throws IOException {
         long position = after;
+        long sinceMillis = 0;
         while (position < upTo) {
             long file = fileAfter(position);
             long before = position;
-            try (InputStream in = open(path(file))) {
+            try (InputStream in = open(file, position + 1)) {
                 ArchivedChange change = next(in, file, upTo);
                 for (; change != null && change.index() <= upTo; change = next(in, file, upTo)) {
                     boolean wanted =
                             change.index() > position && !change.command().isEmpty();
                     position = Math.max(position, change.index());
-                    if ((wanted && !reader.accept(change)) || position == upTo) {
+                    if ((wanted && !reader.accept(change, new ChangeTimes.Period(sinceMillis, change.timeMillis())))
+                            || position == upTo) {
                         return;
                     }
+                    sinceMillis = change.timeMillis() == 0 ? sinceMillis : change.timeMillis();
                 }
                 if (change != null) {
                     return;
                 }
-            } catch (FileNotFoundException e) {
-                throw lost(file, position + 1, e);
             }
             if (position == before) {
                 throw lost(file, upTo, new EOFException("the file ends too early"));
@@ -310,15 +351,20 @@ final class ChangeBuffer implements AutoCloseable {
 
     private ArchiveException lost(long file, long upTo, IOException cause) {
         forget(upTo);
-        return new ArchiveException("cannot read the changes in " + path(file) + ": " + cause.getMessage(), cause);
+        return new ArchiveException(
+                "cannot read the changes in " + folder.resolve(nameOf(file)) + ": " + cause.getMessage(), cause);
     }
 
-    private static InputStream open(Path file) throws IOException {
-        return new BufferedInputStream(new FileInputStream(file.toFile()), BUFFER_BYTES);
+    private InputStream open(long file, long index) throws IOException {
+        try {
+            return DiskStreams.reading(disk.open(nameOf(file)));
+        } catch (IOException e) {
+            throw lost(file, index, e);
+        }
     }
 
-    private Path path(long index) {
-        return folder.resolve(ArchivePoint.namesAt(index) + ".changes");
+    private static String nameOf(long index) {
+        return ArchivePoint.namesAt(index) + ".changes";
     }
 
     private void closeFile() {

@@ -5,20 +5,19 @@ import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.format.ObjectWriter;
 import io.jangada.backup.format.RecordedHashes;
-import io.jangada.backup.store.ArchiveException;
 import io.jangada.backup.store.ObjectContent;
 import io.jangada.backup.store.ObjectStore;
 import io.jangada.kv.BackupState;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CancellationException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,16 +39,24 @@ final class FullBackups {
     private final ArchiveSettings settings;
     private final ObjectStore objects;
     private final RecordingStore source;
+    private final Executor background;
 
     private volatile @Nullable ArchiveObject newest;
     private volatile @Nullable ArchiveObject unusable;
     private final Problem writeProblem = new Problem();
     private final Problem upkeepProblem = new Problem();
-    private volatile long retryNanos = System.nanoTime();
-    private volatile @Nullable Thread worker;
-    private long checkNanos = System.nanoTime();
+    private volatile long retryNanos;
+    private final AtomicInteger tasks = new AtomicInteger();
+    private volatile long checkNanos;
     private @Nullable ArchiveObject checked;
-    private boolean closed;
+    private boolean checksSoon;
+    private final Retention retention;
+
+    /** The requests of operators are numbered. The numbers of two processes differ. */
+    private final long firstTicket;
+
+    private final AtomicLong requested;
+    private volatile long served;
 
     /** Writes the segments up to a state, and returns the last one. */
     @FunctionalInterface
@@ -67,15 +74,34 @@ final class FullBackups {
         volatile String text = "";
     }
 
-    FullBackups(ArchiveSettings settings, ObjectStore objects, RecordingStore source) {
+    FullBackups(ArchiveSettings settings, ObjectStore objects, RecordingStore source, Executor background) {
+        this.background = background;
+        this.retention = new Retention(objects, settings, source.clock);
+        this.firstTicket = source.clock.epochMillis() << 20;
+        this.requested = new AtomicLong(firstTicket);
+        this.served = firstTicket;
         this.settings = settings;
         this.objects = objects;
         this.source = source;
+        this.retryNanos = source.clock.nanoTime();
+        this.checkNanos = source.clock.nanoTime();
     }
 
     @Nullable
     ArchiveObject newest() {
         return newest;
+    }
+
+    long request(long ticket) {
+        return ticket > firstTicket && ticket <= requested.get() ? ticket : requested.incrementAndGet();
+    }
+
+    boolean hasServed(long ticket) {
+        return served >= ticket;
+    }
+
+    long losses() {
+        return retention.losses();
     }
 
     /** Returns the failure of the last work, or empty. */
@@ -87,7 +113,13 @@ final class FullBackups {
     void refresh(String timeline) throws IOException {
         if (!isBusy()) {
             List<ArchiveObject> all = ArchiveObject.fullBackups(objects, timeline);
-            ArchiveObject found = all.isEmpty() ? null : all.get(all.size() - 1);
+            long now = source.clock.epochMillis();
+            // An idle cluster has several at one index, and a wrong clock can have dated one in the future.
+            ArchiveObject found = all.stream()
+                    .max(Comparator.comparingLong(
+                                    (ArchiveObject full) -> full.to().index())
+                            .thenComparingLong(full -> -Math.abs(now - full.to().timeMillis())))
+                    .orElse(null);
             if (found != null && !found.equals(newest)) {
                 // An upload can succeed although its answer is lost.
                 writeProblem.text = "";
@@ -95,7 +127,8 @@ final class FullBackups {
             ArchiveObject known = newest;
             if (known != null
                     && known.timeline().equals(timeline)
-                    && (found == null || found.name().compareTo(known.name()) < 0)) {
+                    && (found == null || found.to().index() < known.to().index())) {
+                checkNanos = source.clock.nanoTime();
                 LOG.warn("the newest full backup has disappeared from the archive: {}", known.path());
             }
             newest = found;
@@ -121,18 +154,18 @@ final class FullBackups {
         ArchiveObject full = newest;
         return full == null
                 || !isBaseOf(head)
+                || served != requested.get()
                 || full.keys() != settings.keys().tag()
-                || Math.abs(System.currentTimeMillis() - full.to().timeMillis())
+                || Math.abs(source.clock.epochMillis() - full.to().timeMillis())
                         >= settings.fullInterval().toMillis();
     }
 
     boolean canBegin() {
-        return !isBusy() && System.nanoTime() - retryNanos >= 0;
+        return !isBusy() && source.clock.nanoTime() - retryNanos >= 0;
     }
 
     private boolean isBusy() {
-        Thread thread = worker;
-        return thread != null && thread.isAlive();
+        return tasks.get() > 0;
     }
 
     /** Begins a backup of the current state. It ends at the border of a segment, which the calling thread writes. */
@@ -145,17 +178,19 @@ final class FullBackups {
         }
     }
 
-    private synchronized ArchivePoint capture(String timeline, Future<ArchiveObject> segment) throws IOException {
-        if (closed) {
-            throw new ArchiveException("the server stops");
-        }
+    private ArchivePoint capture(String timeline, CompletableFuture<ArchiveObject> segment) {
+        long ticket = requested.get();
         // The state does not count the entries without commands at its end.
         long applied = source.lastApplied();
         BackupState state = source.store.backup();
         ArchivePoint point = new ArchivePoint(
-                Math.max(applied, state.appliedIndex()), System.currentTimeMillis(), state.revision(), 0);
+                Math.max(applied, state.appliedIndex()), source.clock.epochMillis(), state.revision(), 0);
         try {
-            start(writeProblem, () -> write(timeline, state, point, segment));
+            start(writeProblem, () -> {
+                FileChannel file = compress(timeline, state, point);
+                segment.whenComplete(
+                        (border, canceled) -> start(writeProblem, () -> upload(file, point, border, ticket)));
+            });
         } catch (Throwable e) {
             state.close();
             throw e;
@@ -163,93 +198,100 @@ final class FullBackups {
         return point;
     }
 
-    private void write(String timeline, BackupState state, ArchivePoint point, Future<ArchiveObject> segment)
-            throws IOException {
-        ArchiveObject.Kind kind = ArchiveObject.Kind.FULL;
-        FileChannel file;
-        try {
-            file = PrivateFiles.temporary(settings.folder());
-        } catch (Throwable e) {
-            state.close();
-            throw e;
-        }
-        try (file) {
-            try (state;
-                    DataOutputStream out =
-                            ObjectWriter.begin(settings.room().limit(file), settings.keys(), timeline, kind, point)) {
+    private FileChannel compress(String timeline, BackupState state, ArchivePoint point) throws IOException {
+        try (state) {
+            FileChannel file = PrivateFiles.temporary(settings.folder());
+            try (DataOutputStream out = ObjectWriter.begin(
+                    settings.room().limit(file), settings.keys(), timeline, ArchiveObject.Kind.FULL, point)) {
                 out.writeLong(RecordedHashes.ofState(state));
                 state.writeTo(out);
+            } catch (Throwable e) {
+                file.close();
+                throw e;
             }
-            ArchiveObject border = segment.get();
-            ArchivePoint at = border.to().at(point.timeMillis());
-            ArchiveObject full = new ArchiveObject(
-                    timeline, kind, at, at, border.chain(), settings.keys().tag());
-            objects.create(full.path(), ObjectContent.of(file));
-            newest = full;
-            LOG.info("archived a full backup of revision {} with {} bytes", at.revision(), file.size());
-        } catch (InterruptedException | ExecutionException | CancellationException e) {
-            LOG.debug("the full backup is canceled", e);
+            return file;
+        }
+    }
+
+    private void upload(FileChannel file, ArchivePoint point, @Nullable ArchiveObject border, long ticket)
+            throws IOException {
+        try (file) {
+            if (border != null) {
+                ArchivePoint at = border.to().at(point.timeMillis());
+                ArchiveObject full = new ArchiveObject(
+                        border.timeline(),
+                        ArchiveObject.Kind.FULL,
+                        at,
+                        at,
+                        border.chain(),
+                        settings.keys().tag());
+                // Without a mark, a timeline whose older objects are lost would look like one of release 0.4.0.
+                objects.create(
+                        new ArchiveObject(full.timeline(), ArchiveObject.Kind.IDLE, at, at, full.chain(), 0).path(),
+                        ObjectContent.EMPTY);
+                objects.create(full.path(), ObjectContent.of(file));
+                newest = full;
+                served = ticket;
+                writeProblem.text = "";
+                LOG.info("archived a full backup of revision {} with {} bytes", at.revision(), file.size());
+            }
         }
     }
 
     /** After each full backup and from time to time, looks for missing objects, and deletes old ones. */
     void maintain(ArchiveObject head) {
         ArchiveObject full = newest;
-        if (full != null && !isBusy() && (System.nanoTime() - checkNanos >= 0 || !full.equals(checked))) {
+        boolean isDue = source.clock.nanoTime() - checkNanos >= 0 || !Objects.equals(full, checked);
+        if (full != null && !isBusy() && (isDue || checksSoon)) {
             checked = full;
-            checkNanos = System.nanoTime() + settings.intervals(CHECK_INTERVALS);
+            checksSoon = false;
+            checkNanos = isDue ? source.clock.nanoTime() + settings.intervals(CHECK_INTERVALS) : checkNanos;
             start(upkeepProblem, () -> {
-                if (isBaseOf(head) && full.to().index() <= head.to().index() && !leadsTo(full, head)) {
-                    LOG.warn("the archive lacks an object after {}, so it gets a new full backup", full.to());
+                if (isBaseOf(head)
+                        && full.to().index() <= head.to().index()
+                        && !retention.leadsTo(List.of(full), head, true)) {
+                    LOG.warn("an object after {} is missing or has other keys, so a full backup follows", full.to());
                     unusable = full;
                 }
-                new Retention(objects, head.timeline()).apply(settings.retention());
+                if (isDue) {
+                    retention.apply(head);
+                    upkeepProblem.text = "";
+                }
             });
         }
     }
 
-    /** Brings the next check forward. */
+    /** Asks for a check of the objects after the newest full backup, because another member has written one. */
     void checkSoon() {
-        checkNanos = System.nanoTime();
-    }
-
-    private boolean leadsTo(ArchiveObject full, ArchiveObject head) throws IOException {
-        Set<ArchivePoint> reached = new HashSet<>(Set.of(full.to().link()));
-        ArchiveObject.list(objects, full.timeline(), head.kind(), full.to().index(), segment -> {
-            if (reached.contains(segment.from().link())) {
-                reached.add(segment.to().link());
-            }
-            return segment.to().index() <= head.to().index();
-        });
-        return reached.contains(head.to().link());
+        checksSoon = true;
     }
 
     private void start(Problem problem, Work work) {
-        Thread thread = new Thread(() -> run(problem, work), "jangada-archive-full");
-        thread.setDaemon(true);
-        worker = thread;
-        thread.start();
+        tasks.incrementAndGet();
+        try {
+            background.execute(() -> run(problem, work));
+        } catch (Throwable e) {
+            tasks.decrementAndGet();
+            throw e;
+        }
     }
 
     private void run(Problem problem, Work work) {
         try {
             work.run();
-            problem.text = "";
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            retryNanos = System.nanoTime() + settings.intervals(RETRY_INTERVALS);
+            long retry = source.clock.nanoTime() + settings.intervals(RETRY_INTERVALS);
+            if (problem.equals(writeProblem)) {
+                retryNanos = retry;
+            } else {
+                checkNanos = retry;
+            }
             if (!Thread.currentThread().isInterrupted()) {
                 problem.text = ArchiveWriter.describe(e);
                 LOG.warn("cannot write a full backup or delete old ones: {}", problem.text);
             }
-        }
-    }
-
-    /** Cancels the work. It releases the store's state soon, although a call of the archive can hang. */
-    synchronized void close() {
-        closed = true;
-        Thread thread = worker;
-        if (thread != null) {
-            thread.interrupt();
+        } finally {
+            tasks.decrementAndGet();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.backup.write;
 
 import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ArchivedChange;
 import io.jangada.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.List;
@@ -30,12 +31,16 @@ final class TimelineCursor {
 
     private final ObjectStore objects;
     private final RecordingStore source;
+    private final ArchiveMemory memory;
+    private @Nullable ArchiveObject shared;
+    private boolean clocksDiffer;
     private @Nullable ArchiveObject head;
     private Match match = Match.UNKNOWN;
     private boolean ahead;
     private boolean headIsListed;
 
-    TimelineCursor(String timeline, long secret, ObjectStore objects, RecordingStore source) {
+    TimelineCursor(String timeline, long secret, ObjectStore objects, RecordingStore source, ArchiveMemory memory) {
+        this.memory = memory;
         this.timeline = timeline;
         this.secret = secret;
         this.objects = objects;
@@ -46,6 +51,17 @@ final class TimelineCursor {
     @Nullable
     ArchiveObject head() {
         return head;
+    }
+
+    /** Returns the newest segment that is a part of this member's history; null if it knows none. */
+    @Nullable
+    ArchiveObject shared() {
+        return shared;
+    }
+
+    /** Returns whether the times of the newest segment contradict the clock of this member. */
+    boolean clocksDiffer() {
+        return clocksDiffer;
     }
 
     Match match() {
@@ -83,7 +99,12 @@ final class TimelineCursor {
         if (!headIsListed) {
             head = null;
             List<ArchiveObject> fulls = ArchiveObject.fullBackups(objects, timeline);
-            list(fulls.isEmpty() ? 0 : fulls.get(fulls.size() - 1).to().index());
+            long start = fulls.isEmpty() ? 0 : fulls.get(fulls.size() - 1).to().index();
+            ArchiveObject known = memory.newest();
+            list(
+                    known != null && known.timeline().equals(timeline)
+                            ? Math.min(start, known.to().index())
+                            : start);
         }
     }
 
@@ -92,6 +113,11 @@ final class TimelineCursor {
             ahead = segment.to().index() > source.lastApplied();
             if (!ahead && (head == null || segment.name().compareTo(head.name()) > 0)) {
                 match = compare(segment);
+                // A compacted start has only its revision to compare, which is too little for a link.
+                boolean compared = !segment.isPoint()
+                        || segment.equals(memory.newest())
+                        || segment.to().revision() >= source.store.compactRevision();
+                shared = compared && match.compareTo(Match.PLAUSIBLE) >= 0 ? segment : shared;
                 head = segment;
             }
             headIsListed |= segment.equals(head);
@@ -101,27 +127,47 @@ final class TimelineCursor {
 
     private Match compare(ArchiveObject segment) throws IOException {
         ArchivePoint to = segment.to();
+        clocksDiffer = to.timeMillis() > source.clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
+        Match withoutEvidence = segment.equals(memory.newest()) ? Match.PLAUSIBLE : Match.UNKNOWN;
         if (!source.buffer.covers(segment.from().index())) {
-            return Match.UNKNOWN;
+            return withoutEvidence;
         }
         if (segment.isPoint()) {
             Long id = PointIds.ofStart(secret, source.store, to.index(), to.revision());
-            return id == null || id == to.id() ? Match.PLAUSIBLE : Match.FOREIGN;
+            if (id != null && id != to.id()) {
+                return Match.FOREIGN;
+            }
+            return fitsRevision(to) ? Match.PLAUSIBLE : withoutEvidence;
         }
         PointIds id = new PointIds(secret, segment.from().id());
         AtomicBoolean proven = new AtomicBoolean(match == Match.PROVEN);
-        source.buffer.read(segment.from().index(), to.index(), change -> {
+        source.buffer.read(segment.from().index(), to.index(), (change, before) -> {
+            clocksDiffer |= before.sinceMillis() < before.untilMillis()
+                    && change.timeMillis() > to.timeMillis() + 2 * ArchivePoint.TOLERANCE_MILLIS;
             id.add(change.checksum());
             proven.set(true);
             return true;
         });
         id.add(to.index());
-        return id.finish() != to.id() ? Match.FOREIGN : proven.get() ? Match.PROVEN : Match.PLAUSIBLE;
+        if (id.finish() != to.id()) {
+            return Match.FOREIGN;
+        }
+        return proven.get() ? Match.PROVEN : fitsRevision(to) ? Match.PLAUSIBLE : withoutEvidence;
+    }
+
+    /** Returns whether the next change of this member, or else its state, can follow a point. */
+    private boolean fitsRevision(ArchivePoint point) throws IOException {
+        long revision = source.store.revision();
+        ArchivedChange next = source.buffer.firstChange(point.index(), source.lastApplied());
+        long step = (next == null ? revision : next.revision()) - point.revision();
+        return step == 0 || (step == 1 && next != null);
     }
 
     /** Records a segment of this member. */
     void written(ArchiveObject segment) {
         head = segment;
+        shared = segment;
+        clocksDiffer = false;
         match = segment.isPoint() ? Match.PLAUSIBLE : Match.PROVEN;
     }
 

@@ -1,0 +1,228 @@
+package io.jangada.backup.write;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.backup.format.ArchiveKeys;
+import io.jangada.backup.read.ArchiveReplay;
+import io.jangada.backup.read.ArchiveTimeline;
+import io.jangada.backup.read.BackupArchive;
+import io.jangada.backup.read.ReplayReport;
+import io.jangada.backup.read.RestoreGoal;
+import io.jangada.backup.read.RestorePlan;
+import io.jangada.backup.store.ArchiveException;
+import io.jangada.backup.store.ObjectDownloads;
+import io.jangada.backup.write.ArchiveSimulation.Trouble;
+import io.jangada.backup.write.SimulatedHistory.Step;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The guarantees of a simulated archive: a restore gives exactly the requested moment, or fails; and while no alert
+ * fires, each moment in the retention can be restored.
+ */
+final class RestoreChecks implements ReplayReport {
+    /** The documented accuracy of times. */
+    private static final long TOLERANCE_MILLIS = 2_000;
+
+    int exact;
+    int refused;
+
+    /** Whether a slow clock may have been corrected between two starts. That looks like a long downtime. */
+    boolean startsHideJumps;
+
+    /** The last time at which a cluster was lost, with the changes that it had not archived. */
+    long replacedMillis;
+
+    private final ArchiveSimulation world;
+
+    RestoreChecks(ArchiveSimulation world) {
+        this.world = world;
+    }
+
+    private BackupArchive open(ArchiveKeys keys) throws IOException {
+        return BackupArchive.open(
+                ArchiveSimulation.URL, new ObjectDownloads(world.bucket, Runnable::run, pause -> {}), keys, world);
+    }
+
+    private Step restore(BackupArchive archive, ArchiveTimeline timeline, RestoreGoal goal) throws IOException {
+        try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
+            // A timeline that has lost all its marks looks like one of release 0.4.0, whose plan has a warning.
+            boolean losesMarks = world.has(Trouble.LYING_STORE, Trouble.LOST_OBJECT);
+            replay.runTo(
+                    losesMarks ? goal : RestorePlan.of(archive, timeline, goal).goal());
+            return world.history.of(replay.store());
+        }
+    }
+
+    /** Restores without the key, and then a revision that does not exist. */
+    void failRestore() {
+        try (BackupArchive archive = open(ArchiveKeys.NONE)) {
+            ArchiveTimeline timeline = archive.timelineOf(RestoreGoal.LATEST, 0);
+            requireLatest(restore(archive, timeline, RestoreGoal.LATEST));
+            restore(archive, timeline, RestoreGoal.ofRevision(Integer.MAX_VALUE));
+            throw new AssertionError("a revision that no cluster had is restored");
+        } catch (IOException e) {
+            refused++;
+        }
+    }
+
+    boolean restoreInto(SimulatedCluster cluster) throws IOException {
+        try (BackupArchive archive = open(world.fixture.allSecretKeys())) {
+            ArchiveTimeline timeline = archive.timelineOf(RestoreGoal.LATEST, 0);
+            try (ArchiveReplay replay = new ArchiveReplay(archive, timeline, this)) {
+                replay.runTo(RestoreGoal.LATEST);
+                cluster.restore(SimulatedCluster.Flushed.of(replay.store()), timeline.linkTo(replay.position()));
+                return true;
+            }
+        } catch (ArchiveException e) {
+            return false;
+        }
+    }
+
+    void restoresAreExact(int times) throws IOException {
+        try (BackupArchive archive = open(world.fixture.allSecretKeys())) {
+            attempt(archive, RestoreGoal.LATEST, this::requireLatest);
+            long revision = world.chance.pick(List.copyOf(world.history.steps.values())).revision;
+            attempt(
+                    archive,
+                    RestoreGoal.ofRevision(revision),
+                    got -> require(got.revision == revision, "another revision", got));
+            for (int i = 0; i < times; i++) {
+                long millis = world.chance.between(
+                        ArchiveSimulation.START_MILLIS,
+                        Math.min(world.epochMillis(), ArchiveSimulation.START_MILLIS + 42_000));
+                attempt(archive, RestoreGoal.ofTime(Instant.ofEpochMilli(millis)), got -> requireTime(got, millis));
+            }
+        } catch (ArchiveException e) {
+            refused++;
+        }
+    }
+
+    private void attempt(BackupArchive archive, RestoreGoal goal, Consumer<Step> check) throws IOException {
+        try {
+            Step got = restore(archive, archive.timelineOf(goal, 0), goal);
+            world.trace("the restore of " + goal + " gives " + got);
+            check.accept(got);
+            exact++;
+        } catch (ArchiveException e) {
+            refused++;
+        }
+    }
+
+    private void requireLatest(Step got) {
+        world.bucket.objects.forEach((name, stored) ->
+                require(got.includes(stored.step()), "the latest moment lacks archived changes", name));
+    }
+
+    private void requireTime(Step got, long millis) {
+        require(startsHideJumps || got.millis <= millis + TOLERANCE_MILLIS, "a time gives a later state", got);
+        boolean hasCopies = replacedMillis > 0 || world.has(Trouble.DRILL);
+        for (Step next : world.history.steps.values()) {
+            if (got.equals(next.parent) && next.millis < millis - TOLERANCE_MILLIS) {
+                // The restored state can be that of another cluster. The archive cannot know about unarchived changes.
+                require(
+                        hasCopies
+                                && world.bucket.objects.values().stream()
+                                        .noneMatch(stored -> stored.millis() < millis
+                                                && !stored.writer().isDrill
+                                                && stored.step().includes(next)),
+                        "a time gives an older state",
+                        next);
+            }
+        }
+    }
+
+    /** Checks the archive after all faults have ended. */
+    void archiveIsComplete() throws IOException {
+        Step last = world.cluster.leader().orElseThrow().step;
+        boolean alert = world.gapAlert;
+        // A member that ends can have been the only one with some changes, or with the first full backup.
+        boolean restarts = world.has(
+                Trouble.KILL,
+                Trouble.KILL_IN_OUTAGE,
+                Trouble.STOP,
+                Trouble.POWER_LOSS,
+                Trouble.NEW_KEY,
+                Trouble.FORGOTTEN_KEY);
+        boolean losesObjects = world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT);
+        boolean mayLose = restarts || losesObjects || world.has(Trouble.SMALL_BUFFER, Trouble.FAILING_STORE);
+        require(!alert || mayLose || world.has(Trouble.CLOCK_JUMP, Trouble.OLD_IMAGE), "an alert without a loss", last);
+        for (SimulatedMember member : world.cluster.running()) {
+            ArchiveStatus status = member.writer.status();
+            require(
+                    status.lagMillis() == 0 && status.problem().isEmpty(),
+                    "an alert does not end",
+                    "member " + member.host.number + " " + status);
+        }
+        List<String> written = world.bucket.objects.entrySet().stream()
+                .filter(entry ->
+                        entry.getKey().contains("/") && entry.getValue().millis() > world.epochMillis() - 10_000)
+                .map(entry -> entry.getKey().split("/")[0])
+                .distinct()
+                .toList();
+        require(written.size() == 1, "a cluster writes timelines in parallel", written);
+        boolean forks = world.has(Trouble.DRILL, Trouble.OLD_IMAGE) || world.bucket.wroteAfterLoss;
+        try (BackupArchive archive = open(
+                world.key < 0 ? ArchiveKeys.NONE : world.fixture.secretKeys().get(world.key))) {
+            // After a gap, it is possible that no member can compare the end of the previous timeline.
+            ArchiveTimeline timeline = forks || losesObjects || (alert && mayLose)
+                    ? archive.named(written.get(0))
+                    : archive.timelineOf(RestoreGoal.LATEST, 0);
+            require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
+            // A wrong clock causes an alert, but must not cause a loss.
+            if (!forks && !(alert && mayLose)) {
+                // A cluster looks for lost objects only in its current timeline.
+                requireRetention(
+                        archive,
+                        last,
+                        losesObjects
+                                ? world.bucket.firstFullMillis.getOrDefault(written.get(0), 0L)
+                                : world.cluster.firstFullMillis,
+                        losesObjects ? timeline : null);
+            }
+        } catch (ArchiveException e) {
+            throw new AssertionError("a restore fails without an alert: " + e.getMessage(), e);
+        }
+    }
+
+    private void requireRetention(BackupArchive archive, Step last, long startMillis, @Nullable ArchiveTimeline named)
+            throws ArchiveException {
+        long oldest = world.retention.isZero() ? 0 : world.epochMillis() - world.retention.toMillis();
+        oldest = Math.max(oldest, startMillis);
+        // After these faults, a member that has applied a change late can write it. Only its revision selects it then.
+        boolean timed = !world.has(
+                        Trouble.POWER_LOSS,
+                        Trouble.PARTITION,
+                        Trouble.LATE_MEMBER,
+                        Trouble.CLOCK_JUMP,
+                        Trouble.SMALL_BUFFER)
+                && (world.cluster.hosts.size() == 1
+                        || !world.has(
+                                Trouble.KILL,
+                                Trouble.KILL_IN_OUTAGE,
+                                Trouble.STOP,
+                                Trouble.NEW_KEY,
+                                Trouble.FORGOTTEN_KEY));
+        for (Step step = last; step.millis > oldest; step = requireNonNull(step.parent)) {
+            RestoreGoal goal = timed && world.chance.chance(0.5)
+                    ? RestoreGoal.ofTime(Instant.ofEpochMilli(step.millis + 50))
+                    : RestoreGoal.ofRevision(step.revision);
+            RestorePlan.of(archive, named == null ? archive.timelineOf(goal, 0) : named, goal);
+        }
+    }
+
+    private static void require(boolean holds, String violation, Object detail) {
+        if (!holds) {
+            throw new AssertionError(violation + ": " + detail);
+        }
+    }
+
+    @Override
+    public void progress(String step, long done, long total) {}
+
+    @Override
+    public void warn(String warning) {}
+}
