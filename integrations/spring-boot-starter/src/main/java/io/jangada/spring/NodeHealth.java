@@ -68,6 +68,8 @@ record NodeHealth(String status, Map<String, Object> details) {
             return down("The disk is full: " + status.disk().space().explained());
         } else if (status.raft().leader().isNone()) {
             return down("No leader is known. Check that a majority of the members runs and can be reached");
+        } else if (!status.raft().damage().isNone()) {
+            return down("The log is damaged. Keep the other members running until they have repaired it");
         }
         return new NodeHealth("UP", Map.of());
     }

@@ -14,6 +14,7 @@ import io.jangada.core.model.NodeId;
 import io.jangada.core.model.RoleName;
 import io.jangada.core.model.SpaceLevel;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NodeHealthTest {
@@ -34,6 +35,15 @@ class NodeHealthTest {
         Throwable failure = state == NodeStatus.Health.FAILED ? new IOException("fsync") : null;
         return NodeHealth.of(new NodeStatus(state, FOLLOWER, 9, failure, disk, removed))
                 .toString();
+    }
+
+    @Test
+    void aNodeIsDownUntilItsLogIsRepaired() {
+        Damage gap = new Damage(10, 12, Damage.NONE.promised(), List.of(), List.of());
+        RaftStatus raft = new RaftStatus(
+                FOLLOWER.self(), FOLLOWER.role(), 3, FOLLOWER.leader(), 1, 9, 9, 9, 0, FOLLOWER.membership(), gap);
+        NodeHealth health = NodeHealth.of(new NodeStatus(NodeStatus.Health.RUNNING, raft, 9, null));
+        assertThat(health.toString()).contains("DOWN", "damaged");
     }
 
     @Test
