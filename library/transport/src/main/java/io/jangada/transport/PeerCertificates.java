@@ -136,7 +136,7 @@ final class PeerCertificates {
                 ? null
                 : CertificateText.describe(certificate) + " belongs to " + String.join(", ", members) + " ("
                         + MEMBER_URI + "), not to node " + String.join(" or ", accepted)
-                        + "; give each node its own certificate";
+                        + "; give each node its own certificate. With a list of members, omit that URI";
     }
 
     /** Checks that a verified certificate is valid for the host that a node without an id has connected to. */
