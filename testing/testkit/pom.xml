@@ -78,11 +78,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Tests compile source code with defects. -->
-              <compilerArgs combine.children="append">
-                <arg>--add-modules=java.compiler</arg>
-                <arg>--add-reads=io.jangada.testkit=java.compiler</arg>
-              </compilerArgs>
+              <!-- The simulated operator is in the package of the builder, and tests compile code with defects. -->
+              <useModulePath>false</useModulePath>
             </configuration>
           </execution>
         </executions>

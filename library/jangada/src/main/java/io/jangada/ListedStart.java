@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Gives a node with a {@link MemberList} its id, and each node the settings that it reports to other instances. */
 final class ListedStart {
@@ -48,10 +49,9 @@ final class ListedStart {
             id = FolderIdentity.load(folder).owner().node();
         }
         String address = list.findSelf()
-                .orElseThrow(() ->
-                        new IOException("Cannot start this instance: its address is not in the list " + list.listed
-                                + ". Correct the list, or name the address with MemberList.self, or"
-                                + " jangada-group.self"));
+                .orElseThrow(() -> new IOException("Cannot start this instance: "
+                        + (list.self == null ? "this machine" : list.self) + " is not in the list " + list.listed
+                        + ". Correct the list, or set MemberList.self or jangada-group.self to an address in it"));
         settings.name(id, address);
         settings.membership = Membership.NONE;
         endpoint.identify(id, address);
@@ -76,6 +76,9 @@ final class ListedStart {
                         ? 0
                         : InitialState.identified(backup, Membership.NONE, site.owner())
                                 .identity());
+        if (backup != null) {
+            checkUnused(backup, ports);
+        }
         SurveySetup setup = new SurveySetup(
                 ports.transport(),
                 shown,
@@ -88,6 +91,24 @@ final class ListedStart {
                         : members -> CompletableFuture.supplyAsync(
                                 () -> store(backup, members, ports.snapshots()), site::runInBackground));
         return new LocalNode.Ports(ports.storage(), ports.snapshots(), setup, ports.clock());
+    }
+
+    /** Only a new group reads the backup. So a second attempt with another file must not seem to succeed. */
+    private static void checkUnused(Path backup, LocalNode.Ports ports) throws IOException {
+        SnapshotMeta stored = ports.snapshots().newest().orElse(null);
+        if (stored != null && stored.membership().index() == 0) {
+            try (InputStream in = Files.newInputStream(backup)) {
+                if (PortableSnapshot.open(in).meta().fingerprint() != stored.fingerprint()) {
+                    throw new IOException("Cannot start from " + backup
+                            + ": the group in the data folder has started from another backup. To start again,"
+                            + " stop all instances and move their data folders away. To keep the group, omit"
+                            + " initialState");
+                }
+            }
+        } else if (stored != null || ports.storage().recovered().lastIndex() > 0) {
+            LoggerFactory.getLogger(Jangada.class)
+                    .warn("the initial state {} has no effect, because the data folder has a group", backup);
+        }
     }
 
     private static String hostAndPort(String text, Site site) {

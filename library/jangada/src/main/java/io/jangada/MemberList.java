@@ -28,7 +28,7 @@ public final class MemberList {
     final SortedSet<String> listed;
     final SortedSet<String> removed;
     final String recovery;
-    private final @Nullable String self;
+    final @Nullable String self;
 
     private MemberList(SortedSet<String> listed, SortedSet<String> removed, @Nullable String self, String recovery) {
         if (listed.isEmpty() || !Collections.disjoint(listed, removed)) {
@@ -71,7 +71,7 @@ public final class MemberList {
     public MemberList recovering(String code) {
         if (!requireNonNull(code, "code").matches("[0-9a-f]{1,16}-[0-9]+")) {
             throw new IllegalArgumentException("\"" + code
-                    + "\" is no recovery code. Copy it from the log of an instance that waits for a quorum");
+                    + "\" is not a recovery code. Copy it from the log of an instance that waits for a quorum");
         }
         return new MemberList(listed, removed, self, code);
     }

@@ -22,6 +22,7 @@ import io.jangada.session.SessionReply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -57,6 +58,7 @@ public final class CoordinationBuilder {
     private final List<Consumer<Jangada<?>>> nodeSettings = new ArrayList<>();
     private List<String> servers = List.of();
     private boolean alone;
+    private @Nullable Path directory;
     private @Nullable MemberList members;
     private int clientPortOffset = 100;
     private @Nullable String clientAddress;
@@ -106,7 +108,7 @@ public final class CoordinationBuilder {
 
     /** Sets the data folder of this member. A quorum of the folders must survive. */
     public CoordinationBuilder directory(Path path) {
-        requireNonNull(path, "path");
+        directory = requireNonNull(path, "path");
         return node(node -> node.directory(path));
     }
 
@@ -207,6 +209,11 @@ public final class CoordinationBuilder {
             boolean opensPorts = clientPortOffset != 0 && (clientTls != null || !nodeHasTls());
             if (self == null) {
                 settings.clear();
+                if (directory != null && Files.exists(directory.resolve("IDENTITY"))) {
+                    LOG.warn(
+                            "{} has the data of a member, but this instance is not in the list. Check its address",
+                            directory);
+                }
             } else {
                 // An instance whose address is removed is a client, and runs its node to leave the group.
                 MemberList own = members.self(self);

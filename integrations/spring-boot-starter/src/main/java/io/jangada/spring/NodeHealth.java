@@ -54,7 +54,7 @@ record NodeHealth(String status, Map<String, Object> details) {
     private static NodeHealth verdict(NodeStatus status) {
         if (status.health() == NodeStatus.Health.FAILED) {
             return down("The node has failed. Remove the cause and restart it: " + status.failure());
-        } else if (status.waitingFor() != null && status.health() == NodeStatus.Health.RUNNING) {
+        } else if (status.waitingFor() != null) {
             return down("The node waits for " + status.waitingFor());
         } else if (status.removed()) {
             return outOfService("The node was removed from its group");

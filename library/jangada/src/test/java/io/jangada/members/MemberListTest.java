@@ -198,6 +198,9 @@ class MemberListTest {
         disks[0]++;
         start(list(3), 0);
         writeWhenReady();
+
+        PortableSnapshot.write(new Lines().snapshot().orElseThrow(), folder.resolve("backup"));
+        assertThatThrownBy(() -> start(list(3), 0)).hasMessageContaining("has started from another backup");
     }
 
     @Test

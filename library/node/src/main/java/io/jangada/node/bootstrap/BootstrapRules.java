@@ -150,7 +150,7 @@ public final class BootstrapRules {
             } else if (!other.settings().named().equals(settings.named())) {
                 problems.put(address, "it has the list " + other.settings().named());
             } else if (other.settings().initialState() != settings.initialState()) {
-                problems.put(address, "it has another initial state");
+                problems.put(address, "it has another initial state; give all instances the same one, or none");
             }
         }
         if (!problems.isEmpty()) {
@@ -186,7 +186,10 @@ public final class BootstrapRules {
                     ? new Decision(Action.NOTHING, "", own)
                     : hasMoved(leader)
                             ? waitForNewAddress(leader)
-                            : waitFor("the state and the vote from the leader " + leader.address());
+                            : waitFor(
+                                    own.leads()
+                                            ? "its first commit"
+                                            : "the state and the vote from the leader " + leader.address());
         } else if (!leader.settings().listed()) {
             return waitFor("the leader " + leader.address() + " to use a list of members, not self and peer");
         }

@@ -35,8 +35,9 @@ public final class SplitBrain {
         }
         return "Cannot run " + own.address() + " because of a split brain: it belongs to " + own.describeGroup()
                 + ", but " + other.address() + " serves " + other.describeGroup()
-                + ", and they name each other's members. Nothing was deleted. Choose the group that continues. Stop"
-                + " the nodes of the other one, move their data folders away, and restart the first one. Then "
+                + ", and their settings or memberships name each other's members. Nothing was deleted. Choose the"
+                + " group that continues. Stop the nodes of the other one, move their data folders away, and restart"
+                + " the chosen one. Then "
                 + (own.settings().listed() ? "start the emptied nodes" : "add the emptied nodes as new members")
                 + ". If the groups are unrelated, remove each other's addresses from their settings";
     }

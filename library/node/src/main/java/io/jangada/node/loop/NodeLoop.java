@@ -130,7 +130,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
                 disk.status(),
                 raft.isRemoved(),
                 raft.rejectedBy(),
-                survey.waitingFor());
+                health == Health.RUNNING ? survey.waitingFor() : null);
     }
 
     /** Returns the status after the latest step, with its listeners. Thread-safe. */

@@ -312,6 +312,7 @@ public final class PeerSurvey {
             loop.step(new Event.Bootstrap(members, null));
             return;
         }
+        LOG.info("loading the initial state. If the state machine rejects it, erase the new data folders");
         busy = true;
         CompletableFuture<SnapshotMeta> stored = seeder.apply(members);
         afterwards(stored, () -> {

@@ -73,7 +73,8 @@ public final class RequestErrors {
     public static String afterRemoval() {
         return GroupScope.isOnHost()
                 ? "Call RaftHost.remove for this group to delete the replica. To add it again, start it with join()"
-                : "Stop this node; to add the machine again, delete its data folder and give it a new node id";
+                : "Stop this node; to add the machine again, delete its data folder and give it a new node id."
+                        + " With a list of members, list its address and restart it instead";
     }
 
     public static String rejected(NodeId self, NodeId peer) {

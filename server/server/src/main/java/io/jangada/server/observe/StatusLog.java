@@ -71,7 +71,7 @@ public final class StatusLog {
         Throwable cause = failure == null ? new IllegalStateException("no cause was given") : failure;
         LOG.error(
                 "this node has FAILED and stopped; the other members continue without it. Fix the cause below,"
-                        + " usually a full or broken disk. Then start this server again: it continues with the data on"
+                        + " such as a full or broken disk. Then start this server again: it continues with the data on"
                         + " its disk",
                 cause);
         events.failed(cause);
