@@ -24,6 +24,7 @@ import io.jangada.cli.output.ProgressLines;
 import io.jangada.cli.output.UsageTable;
 import io.jangada.etcd.admin.FullBackupResponse;
 import io.jangada.etcd.rpc.RangeRequest;
+import io.jangada.etcd.rpc.RangeResponse;
 import io.jangada.etcd.rpc.ResponseHeader;
 import io.jangada.kv.model.Bytes;
 import io.jangada.kv.model.KeyValue;
@@ -153,7 +154,10 @@ final class BackupCommand extends CommandGroup {
                     before = span.last();
                 }
                 if (lines == 0) {
-                    progress.warn("the archive has no such change. For all keys that start with KEY, add --prefix");
+                    progress.warn("the timeline has no such change"
+                            + (query.rangeEnd().length() == 0
+                                    ? ". For all keys that start with KEY, add --prefix"
+                                    : ""));
                 }
                 return timeline.damage().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
             });
@@ -233,7 +237,8 @@ final class BackupCommand extends CommandGroup {
                     .setRangeEnd(end)
                     .setCountOnly(true)
                     .build();
-            ResponseHeader running = cluster.range(count).getHeader();
+            RangeResponse current = cluster.range(count);
+            ResponseHeader running = current.getHeader();
             long clusterId = running.getClusterId();
             ProgressLines progress = new ProgressLines(err());
             return session.run(url, (archive, options, folder) -> {
@@ -250,6 +255,10 @@ final class BackupCommand extends CommandGroup {
                     KeyRecovery recovery = new KeyRecovery(cluster, replay.store(), dropsEndedLeases);
                     List<KeyRecovery.Difference> all = recovery.compare(begin, end, deletesNew, progress);
                     List<KeyRecovery.Difference> writes = show(all, replay.position());
+                    if (all.isEmpty() && current.getCount() == 0) {
+                        progress.warn("no key has this prefix, in the cluster or at that moment. Check --prefix and the"
+                                + " moment with 'jangada backup history'");
+                    }
                     boolean done =
                             writes.isEmpty() || dryRun || ((confirmed || ask()) && write(recovery, writes, progress));
                     long skipped = all.stream()

@@ -149,10 +149,10 @@ final class StoreWriter {
         }
         current.views().freeRemoved();
         if (heapBytes() > generations.memory().ceilingBytes()) {
-            throw new EngineException("the keys and versions that the other members have accepted need more than "
+            throw new EngineException("the keys and versions need more than "
                     + (heapBytes() >> 20) + " MiB of memory, which is too much for a heap of "
                     + (generations.memory().heapBytes() >> 20)
-                    + " MiB. Start this server with the JANGADA_MEMORY of the other members");
+                    + " MiB. Raise JANGADA_MEMORY to that of the members that have accepted them");
         }
     }
 

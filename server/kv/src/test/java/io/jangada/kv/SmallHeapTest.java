@@ -163,7 +163,7 @@ class SmallHeapTest {
             assertThat(store.keyCount()).isEqualTo(41);
             assertThatThrownBy(() -> fill(store, 20))
                     .isInstanceOf(EngineException.class)
-                    .hasMessageContaining("the JANGADA_MEMORY of the other members");
+                    .hasMessageContaining("Raise JANGADA_MEMORY");
         }
     }
 }

@@ -373,7 +373,11 @@ public final class ArchiveTimeline {
             sentences.add(latestRestorable(before));
         }
         if (after != null) {
-            sentences.add("The next one that can be restored is " + after);
+            sentences.add(
+                    before == null
+                            ? "The earliest moment that can be restored is " + after + ": use --revision "
+                                    + after.revision()
+                            : "The next moment that can be restored is " + after);
         }
         return String.join(". ", sentences);
     }

@@ -38,8 +38,8 @@ public final class ArchiveUrl {
         }
         Matcher parts = BUCKET.matcher(text);
         if (!parts.matches() || text.matches(".*/\\.\\.?(/.*)?")) {
-            throw new IllegalArgumentException("it must be file:/FOLDER or s3://BUCKET/PREFIX. For a store other than"
-                    + " AWS, set its address in the variable AWS_ENDPOINT_URL");
+            throw new IllegalArgumentException("it must be file:/FOLDER or s3://BUCKET/PREFIX. For a folder, put file:"
+                    + " before its path. For a store other than AWS, set its address in the variable AWS_ENDPOINT_URL");
         }
         String path = parts.group(2);
         return new ArchiveUrl(null, parts.group(1), path.isEmpty() ? "" : path.substring(1) + "/");

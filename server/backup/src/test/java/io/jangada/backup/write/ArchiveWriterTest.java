@@ -67,7 +67,8 @@ final class ArchiveWriterTest extends WithRigs {
         ArchiveRig.await(() -> !rig.timeline().endsBefore(idle), () -> "the mark of an idle time");
         assertThat(rig.restore(rig.timeline(), idle)).isEqualTo(rig.currentHash());
         assertThatThrownBy(() -> rig.restore(rig.timeline(), RestoreGoal.ofTime(Instant.EPOCH)))
-                .hasMessageContaining("The next one that can be restored is revision 1");
+                .hasMessageContaining("The earliest moment that can be restored is revision 1")
+                .hasMessageEndingWith("use --revision 1");
     }
 
     @Test
@@ -185,7 +186,7 @@ final class ArchiveWriterTest extends WithRigs {
         for (RestoreGoal lost : List.of(RestoreGoal.ofRevision(3), RestoreGoal.ofTime(inGap))) {
             assertThatThrownBy(() -> rig.restore(rig.timeline(), lost))
                     .hasMessageContaining("can be restored is revision 2:")
-                    .hasMessageContaining("The next one that can be restored is revision 52");
+                    .hasMessageContaining("The next moment that can be restored is revision 52");
         }
     }
 

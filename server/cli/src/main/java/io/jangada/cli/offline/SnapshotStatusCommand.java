@@ -1,5 +1,6 @@
 package io.jangada.cli.offline;
 
+import io.jangada.backup.store.ArchiveUrl;
 import io.jangada.cli.client.ClientException;
 import io.jangada.cli.output.BackupReport;
 import io.jangada.cli.output.OutputFormat;
@@ -10,6 +11,7 @@ import io.jangada.server.data.BackupFile;
 import io.jangada.server.data.BackupInfo;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -47,6 +49,11 @@ public final class SnapshotStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (ArchiveUrl.isUrl(file.toString()) && !Files.exists(file)) {
+            throw new ClientException(
+                    ClientException.Kind.FAILED,
+                    "This command needs a file, not a URL. For an archive, use 'jangada backup verify URL'.");
+        }
         PrintWriter out = spec.commandLine().getOut();
         try {
             ProgressLines progress = new ProgressLines(spec.commandLine().getErr());

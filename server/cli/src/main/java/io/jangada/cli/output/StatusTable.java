@@ -122,7 +122,7 @@ public final class StatusTable {
             if (!state.hasArchive()) {
                 lines.add(start + "this member has no backup-url. Set it on all members");
             } else if (lines.size() == 1 || hasProblem(archive)) {
-                lines.add(start + describe(archive));
+                lines.add(start + describe(archive, state.getLeader() != 0));
             }
         }
         return lines;
@@ -132,7 +132,7 @@ public final class StatusTable {
         return archive.getLate() || !archive.getProblem().isEmpty();
     }
 
-    private static String describe(Archive archive) {
+    private static String describe(Archive archive, boolean hasLeader) {
         String lag = archive.getLagMillis() == 0 ? "up to date" : "lag " + (archive.getLagMillis() + 999) / 1000 + " s";
         String content = archive.getNewestMomentMillis() == 0
                 ? "content not known yet"
@@ -140,7 +140,9 @@ public final class StatusTable {
                         + ", full backup " + time(archive.getNewestFullMillis());
         content += archive.getGaps() == 0 ? "" : ", but earlier moments are missing (see 'jangada backup list')";
         String problem = archive.getProblem().isEmpty() && archive.getLate()
-                ? "the store is slow or does not answer, or the members do not share it"
+                ? hasLeader
+                        ? "the store is slow or does not answer, or the members do not share it"
+                        : "this member has no leader. Check its log and the other members"
                 : archive.getProblem();
         return lag + ", " + content + (problem.isEmpty() ? "" : "; " + SafeText.escape(problem));
     }

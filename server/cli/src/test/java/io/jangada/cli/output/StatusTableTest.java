@@ -2,6 +2,7 @@ package io.jangada.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.etcd.admin.Archive;
 import io.jangada.etcd.admin.StateResponse;
 import io.jangada.etcd.rpc.StatusResponse;
 import java.util.List;
@@ -10,6 +11,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the table of {@code jangada status}. */
 class StatusTableTest {
+    @Test
+    void blamesTheStoreForALateArchiveOnlyIfThereIsALeader() {
+        StateResponse.Builder state =
+                StateResponse.newBuilder().setArchive(Archive.newBuilder().setLate(true));
+
+        assertThat(StatusTable.archive(List.of(state.build())).get(1))
+                .contains("has no leader")
+                .doesNotContain("slow");
+        assertThat(StatusTable.archive(List.of(state.setLeader(1).build())).get(1))
+                .contains("the store is slow");
+    }
+
     @Test
     void aFullIndexIsShownInEachRowAndItsRemedyOnce() {
         StatusResponse answer = StatusResponse.newBuilder()

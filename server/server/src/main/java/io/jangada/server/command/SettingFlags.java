@@ -20,7 +20,8 @@ public final class SettingFlags {
                             .arity(setting.isSwitch() ? "0..1" : "1")
                             .fallbackValue(setting.isSwitch() ? "true" : "")
                             .hidden(!listed.contains(setting))
-                            .description(setting.description() + " Default: " + setting.defaultText())
+                            .description(setting.description() + " Default: "
+                                    + (setting.defaultText().isEmpty() ? "not set" : setting.defaultText()))
                             .build());
         }
         return command;

@@ -29,7 +29,7 @@ final class ArchiveConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            URL           | /var/backups                  | must be file:/FOLDER or s3://BUCKET/PREFIX
+            URL           | /var/backups                  | For a folder, put file: before its path
             URL           | https://store.example/bucket  | AWS_ENDPOINT_URL
             URL           | s3://id:hunter2/x@bucket/a    | cannot have credentials
             URL           | s3://bucket/a?secret=hunter2  | cannot have credentials

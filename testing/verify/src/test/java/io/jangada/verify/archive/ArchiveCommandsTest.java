@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -128,6 +129,31 @@ final class ArchiveCommandsTest {
             assertThat(jangada(cluster, "get", "/a/lock")).contains("old");
             assertThat(recover(cluster, "--revision=7").output()).contains("no differences");
         }
+    }
+
+    @Test
+    void mistakesGetAdviceThatFits() throws IOException {
+        SoftAssertions all = new SoftAssertions();
+        try (RealCluster cluster = RealCluster.start(1, 0, folder, archiveFlags())) {
+            awaitArchived(cluster);
+            jangada(cluster, "put", "/b/1", "old");
+            awaitArchived(cluster);
+            all.assertThat(recover(cluster, "--revision=2").output()).contains("Check --prefix");
+            all.assertThat(jangada(cluster, "backup", "recover", url(), "--prefix=/b/", "--revision=2"))
+                    .doesNotContain("Check --prefix");
+        }
+        all.assertThat(succeed("backup", "history", url(), "/b/")).contains("add --prefix");
+        all.assertThat(succeed("backup", "history", url(), "/a/", "--prefix"))
+                .contains("no such change")
+                .doesNotContain("add --prefix");
+        all.assertThat(LocalCommand.run("snapshot", "status", url()).output()).contains("jangada backup verify");
+        all.assertThat(succeed("server", "--help")).doesNotContainPattern("Default:\\s+--backup");
+        String data = "--data-dir=" + folder.resolve("early");
+        all.assertThat(LocalCommand.run("snapshot", "restore", url(), "--time=1 week ago", data)
+                        .output())
+                .contains("use --revision 1.");
+        succeed("snapshot", "restore", url(), "--revision=1", data);
+        all.assertAll();
     }
 
     private ChildProcess.Finished recover(RealCluster cluster, String... options) {
