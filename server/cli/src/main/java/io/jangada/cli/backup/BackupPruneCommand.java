@@ -59,6 +59,10 @@ public final class BackupPruneCommand implements Callable<Integer> {
                 throw new ArchiveException("cannot delete " + text + ": no other one has a latest moment that can be"
                         + " restored. Name another timeline, or delete its folder yourself");
             }
+            if (!timeline.spans().isEmpty() && timeline.equals(archive.newest())) {
+                throw new ArchiveException("cannot delete " + text + ": it has the newest moment, so its cluster can be"
+                        + " in use. Wait until another cluster has written a later one, or delete its folder yourself");
+            }
             if (!confirmed) {
                 throw new ArchiveException("nothing was deleted. Add --yes to delete " + text);
             }

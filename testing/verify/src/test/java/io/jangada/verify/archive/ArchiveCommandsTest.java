@@ -226,6 +226,9 @@ final class ArchiveCommandsTest {
                 .results()
                 .map(found -> "--timeline=" + found.group(1))
                 .toList();
+        assertThat(LocalCommand.run("backup", "prune", url(), names.get(0), "--yes")
+                        .output())
+                .contains("it has the newest moment");
         for (String ofCopy : names.subList(1, names.size())) {
             assertThat(LocalCommand.run("backup", "prune", url(), ofCopy).output())
                     .contains("Add --yes");
