@@ -239,11 +239,11 @@ public final class ArchiveTimeline {
     }
 
     /** Returns whether the cluster of this timeline can have had this moment. It can have outlived the end. */
-    boolean mayHave(RestoreGoal goal) {
+    boolean mayHave(RestoreGoal goal, long runningCluster) {
         return start != null
                 && (goal.hasTime()
                         ? name.createdMillis() <= goal.timeMillis() || has(goal)
-                        : !goal.isBefore(start) && goal.isReachedAt(requireNonNull(end)));
+                        : !goal.isBefore(start) && (name.cluster() == runningCluster || goal.isReachedAt(requireNonNull(end))));
     }
 
     boolean has(RestoreGoal goal) {
@@ -252,11 +252,11 @@ public final class ArchiveTimeline {
                 : spans.stream().anyMatch(span -> !goal.isBefore(span.first()) && goal.isReachedAt(span.last()));
     }
 
-    /** Returns whether the goal is a time after all those of this timeline. */
+    /** Returns whether the goal is a time after all segments and marks of this timeline. */
     public boolean endsBefore(RestoreGoal goal) {
         return goal.hasTime()
                 && isComplete()
-                && sizes.keySet().stream().allMatch(object -> object.to().timeMillis() < goal.timeMillis());
+                && sizes.keySet().stream().filter(object -> object.kind() != ArchiveObject.Kind.FULL || !damage.isEmpty()).allMatch(object -> object.to().timeMillis() < goal.timeMillis());
     }
 
     boolean lacksIdleTimes() {

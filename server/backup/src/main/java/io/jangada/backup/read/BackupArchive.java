@@ -99,7 +99,7 @@ public final class BackupArchive implements AutoCloseable {
      */
     public ArchiveTimeline timelineOf(RestoreGoal goal, long cluster) throws ArchiveException {
         List<ArchiveTimeline> possible = where(
-                where(timelines, timeline -> timeline.mayHave(goal)),
+                where(timelines, timeline -> timeline.mayHave(goal, cluster)),
                 timeline -> timeline.name().cluster() == cluster);
         List<ArchiveTimeline> ends = ends(possible);
         if (histories.values().stream().noneMatch(history -> history.containsAll(possible))) {

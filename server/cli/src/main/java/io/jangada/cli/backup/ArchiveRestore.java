@@ -1,5 +1,7 @@
 package io.jangada.cli.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.backup.read.BackupArchive;
 import io.jangada.backup.read.ReplayReport;
 import io.jangada.backup.read.RestoreGoal;
@@ -50,7 +52,7 @@ public final class ArchiveRestore {
         try (BackupArchive archive = options.open(url)) {
             Restoration.check(config);
             RestorePlan plan = RestorePlan.of(archive, options.select(archive, goal, 0, report), goal);
-            if (!plan.goal().equals(goal)) {
+            if (!plan.goal().equals(goal) && requireNonNull(plan.timeline().end()).timeMillis() < goal.timeMillis()) {
                 report.warn("the timeline ends at " + plan.timeline().end() + ", before that time. Release 0.4.0 has"
                         + " not recorded whether the cluster was idle after that, or its archive had stalled");
             }

@@ -1,0 +1,88 @@
+package io.jangada.backup.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.backup.format.ArchiveKeys;
+import io.jangada.backup.format.ArchiveObject;
+import io.jangada.backup.format.ArchiveObject.Kind;
+import io.jangada.backup.format.ArchivePoint;
+import io.jangada.backup.format.ParentLink;
+import io.jangada.backup.format.TimelineName;
+import io.jangada.backup.store.ArchiveUrl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The choice of a timeline and a moment, which depends only on the names of the objects. */
+final class BackupArchiveTest {
+    private static final long CLUSTER = 7;
+
+    @TempDir
+    Path folder = Path.of("");
+
+    private static ArchivePoint point(long revision, long second) {
+        return new ArchivePoint(revision, second * 1000, revision, revision);
+    }
+
+    private static RestoreGoal second(long second) {
+        return RestoreGoal.ofTime(Instant.ofEpochSecond(second));
+    }
+
+    private void create(String name) throws IOException {
+        Files.createDirectories(folder.resolve(name).getParent());
+        Files.createFile(folder.resolve(name));
+    }
+
+    private void create(String timeline, Kind kind, ArchivePoint from, ArchivePoint to) throws IOException {
+        create(new ArchiveObject(timeline, kind, from, to, 1, 0).path());
+    }
+
+    private String timelineOf040(long cluster, ArchivePoint from, ArchivePoint to) throws IOException {
+        String name = new TimelineName(from.timeMillis(), cluster, 1).toString();
+        create(name, Kind.CHANGES, from, from);
+        create(name, Kind.FULL, from, from);
+        create(name, Kind.CHANGES, from, to);
+        return name;
+    }
+
+    private String timeline(long cluster, ArchivePoint from, ArchivePoint to) throws IOException {
+        String name = timelineOf040(cluster, from, to);
+        create(ParentLink.folder(name) + ParentLink.MARKER);
+        return name;
+    }
+
+    private RestorePlan plan(RestoreGoal goal, long running) throws IOException {
+        try (BackupArchive archive = BackupArchive.open(ArchiveUrl.parse("file:" + folder), ArchiveKeys.NONE)) {
+            return RestorePlan.of(archive, archive.timelineOf(goal, running), goal);
+        }
+    }
+
+    @Test
+    void aTimeInTheGapAfterATimelineOf040IsRefused() throws IOException {
+        timelineOf040(CLUSTER, point(1, 100), point(10, 200));
+        timeline(CLUSTER, point(50, 400), point(60, 500));
+
+        assertThatThrownBy(() -> plan(second(300), 0)).hasMessageContaining("can lack later changes");
+    }
+
+    @Test
+    void aTimeBetweenTheFullBackupsOfAnIdleClusterOf040IsRestored() throws IOException {
+        String name = timelineOf040(CLUSTER, point(1, 100), point(10, 200));
+        create(name, Kind.FULL, point(10, 400), point(10, 400));
+
+        assertThat(plan(second(300), 0).goal()).isEqualTo(RestoreGoal.LATEST);
+        assertThat(plan(second(150), 0).goal()).isEqualTo(second(150));
+    }
+
+    @Test
+    void aRevisionThatTheRunningClusterHasNotArchivedIsNotTakenFromAnotherHistory() throws IOException {
+        timeline(CLUSTER, point(1, 100), point(50, 200));
+        timeline(CLUSTER, point(10, 400), point(20, 500));
+
+        assertThatThrownBy(() -> plan(RestoreGoal.ofRevision(30), CLUSTER)).hasMessageContaining("--timeline");
+    }
+}
