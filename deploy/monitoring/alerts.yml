@@ -192,6 +192,7 @@ groups:
       - alert: JangadaBackupGap
         expr: |
           increase(jangada_backup_gaps_total{job=~".*jangada.*"}[1h]) > 0
+          or (jangada_backup_gaps_total{job=~".*jangada.*"} > 0 and time() - process_start_time_seconds < 3600)
         labels:
           severity: warning
         annotations:

@@ -45,10 +45,11 @@ class AlertRulesTest {
                 .filter(line -> !line.startsWith("#"))
                 .map(Row::parse)
                 .collect(groupingBy(Row::alert));
-        assertThat(alerts)
-                .containsOnlyKeys(MonitoringFilesTest.all("alert: (\\w+)", SourceTree.read(Prometheus.RULES)));
+        assertThat(alerts.keySet())
+                .map(AlertRulesTest::withoutCase)
+                .hasSameElementsAs(MonitoringFilesTest.all("alert: (\\w+)", SourceTree.read(Prometheus.RULES)));
         List<Map<String, Object>> tests = new ArrayList<>();
-        alerts.forEach((alert, rows) -> tests.add(test(alert, rows)));
+        alerts.forEach((alert, rows) -> tests.add(test(withoutCase(alert), rows)));
         // JSON is valid YAML.
         Files.writeString(
                 folder.resolve("tests.yml"),
@@ -56,6 +57,10 @@ class AlertRulesTest {
         ChildProcess.Finished result =
                 ChildProcess.run(List.of("promtool", "test", "rules", "tests.yml"), folder, "", Duration.ofMinutes(2));
         assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    private static String withoutCase(String alert) {
+        return alert.replaceFirst(" .*", "");
     }
 
     private static Map<String, Object> test(String alert, List<Row> rows) {
