@@ -243,7 +243,8 @@ public final class ArchiveTimeline {
         return start != null
                 && (goal.hasTime()
                         ? name.createdMillis() <= goal.timeMillis() || has(goal)
-                        : !goal.isBefore(start) && (name.cluster() == runningCluster || goal.isReachedAt(requireNonNull(end))));
+                        : !goal.isBefore(start)
+                                && (name.cluster() == runningCluster || goal.isReachedAt(requireNonNull(end))));
     }
 
     boolean has(RestoreGoal goal) {
@@ -256,7 +257,9 @@ public final class ArchiveTimeline {
     public boolean endsBefore(RestoreGoal goal) {
         return goal.hasTime()
                 && isComplete()
-                && sizes.keySet().stream().filter(object -> object.kind() != ArchiveObject.Kind.FULL || !damage.isEmpty()).allMatch(object -> object.to().timeMillis() < goal.timeMillis());
+                && sizes.keySet().stream()
+                        .filter(object -> object.kind() != ArchiveObject.Kind.FULL || !damage.isEmpty())
+                        .allMatch(object -> object.to().timeMillis() < goal.timeMillis());
     }
 
     boolean lacksIdleTimes() {

@@ -79,6 +79,18 @@ final class BackupArchiveTest {
     }
 
     @Test
+    void aRestoredClusterIsAForkIfItsIdleParentOutlivesTheRestore() throws IOException {
+        String parent = timeline(CLUSTER, point(1, 100), point(10, 200));
+        String restored = timeline(CLUSTER + 1, point(11, 300), point(20, 400));
+        create(ParentLink.folder(restored) + new ParentLink(parent, point(10, 200)).name());
+        assertThat(plan(RestoreGoal.LATEST, 0).timeline().name()).hasToString(restored);
+
+        create(parent, Kind.IDLE, point(10, 200), point(10, 350));
+
+        assertThatThrownBy(() -> plan(RestoreGoal.LATEST, 0)).hasMessageContaining("several histories");
+    }
+
+    @Test
     void aRevisionThatTheRunningClusterHasNotArchivedIsNotTakenFromAnotherHistory() throws IOException {
         timeline(CLUSTER, point(1, 100), point(50, 200));
         timeline(CLUSTER, point(10, 400), point(20, 500));

@@ -12,6 +12,7 @@ import io.jangada.backup.format.ArchiveObject;
 import io.jangada.backup.format.ArchivePoint;
 import io.jangada.backup.read.ArchiveCheck;
 import io.jangada.backup.read.RestoreGoal;
+import io.jangada.backup.store.FolderTree;
 import io.jangada.backup.write.ArchiveRig.RigMember;
 import io.jangada.kv.BackupState;
 import io.jangada.kv.KeyValueStore;
@@ -186,6 +187,23 @@ final class ArchiveDamageTest extends WithRigs {
                     .hasMessageNotContaining(secret.substring(20, 40))
                     .hasNoCause();
         }
+    }
+
+    @Test
+    void aMemberWithoutItsKeyWritesNoPlainTextToAnEmptiedArchive() throws Exception {
+        ArchiveRig rig = rig(true);
+        RigMember leader = rig.leader();
+        leader.stop();
+        ArchiveRig.awaitEndOfWriters();
+        FolderTree.delete(rig.archive.resolve(rig.timeline().name().toString()));
+
+        rig.publicKeys = ArchiveKeys.NONE;
+        leader.start();
+        ArchiveRig.await(
+                () -> !leader.status().problem().isEmpty() || leader.status().lagMillis() == 0, () -> "a round");
+
+        assertThat(leader.status().problem()).contains("set it to 'none'");
+        assertThatThrownBy(rig::open).hasMessageContaining("there are no backups");
     }
 
     @Test

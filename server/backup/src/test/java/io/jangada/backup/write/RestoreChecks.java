@@ -135,6 +135,16 @@ final class RestoreChecks implements ReplayReport {
         }
     }
 
+    /** Checks the state of a member that reports no lag. It notices lost objects only later. */
+    void isArchived(Step step) {
+        require(
+                world.has(Trouble.LYING_STORE, Trouble.EMPTIED_STORE, Trouble.LOST_OBJECT)
+                        || world.bucket.objects.descendingMap().values().stream()
+                                .anyMatch(stored -> stored.step().includes(step)),
+                "a member without a lag has a change that the archive lacks",
+                step);
+    }
+
     /** Checks the archive after all faults have ended. */
     void archiveIsComplete() throws IOException {
         Step last = world.cluster.leader().orElseThrow().step;
@@ -173,15 +183,15 @@ final class RestoreChecks implements ReplayReport {
                     : archive.timelineOf(RestoreGoal.LATEST, 0);
             require(restore(archive, timeline, RestoreGoal.LATEST).equals(last), "the lag hides changes", last);
             // A wrong clock causes an alert, but must not cause a loss.
-            if (!forks && !(alert && mayLose)) {
+            if (!(alert && (mayLose || world.has(Trouble.OLD_IMAGE)))) {
                 // A cluster looks for lost objects only in its current timeline.
                 requireRetention(
                         archive,
                         last,
-                        losesObjects
+                        forks || losesObjects
                                 ? world.bucket.firstFullMillis.getOrDefault(written.get(0), 0L)
                                 : world.cluster.firstFullMillis,
-                        losesObjects ? timeline : null);
+                        forks || losesObjects ? timeline : null);
             }
         } catch (ArchiveException e) {
             throw new AssertionError("a restore fails without an alert: " + e.getMessage(), e);
@@ -195,6 +205,7 @@ final class RestoreChecks implements ReplayReport {
         // After these faults, a member that has applied a change late can write it. Only its revision selects it then.
         boolean timed = !world.has(
                         Trouble.POWER_LOSS,
+                        Trouble.OLD_IMAGE,
                         Trouble.PARTITION,
                         Trouble.LATE_MEMBER,
                         Trouble.CLOCK_JUMP,

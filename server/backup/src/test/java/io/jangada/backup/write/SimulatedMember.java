@@ -120,6 +120,9 @@ final class SimulatedMember implements Transport, Clock, ArchivingMember, StateM
             world.trace("member " + host.number + " reports a gap");
             world.gapAlert = true;
         }
+        if (alive && writer.status().lagMillis() == 0) {
+            world.checks.isArchived(step);
+        }
         if (last && alive) {
             host.kill();
             world.after(500, host::start);

@@ -52,7 +52,8 @@ public final class ArchiveRestore {
         try (BackupArchive archive = options.open(url)) {
             Restoration.check(config);
             RestorePlan plan = RestorePlan.of(archive, options.select(archive, goal, 0, report), goal);
-            if (!plan.goal().equals(goal) && requireNonNull(plan.timeline().end()).timeMillis() < goal.timeMillis()) {
+            if (!plan.goal().equals(goal)
+                    && requireNonNull(plan.timeline().end()).timeMillis() < goal.timeMillis()) {
                 report.warn("the timeline ends at " + plan.timeline().end() + ", before that time. Release 0.4.0 has"
                         + " not recorded whether the cluster was idle after that, or its archive had stalled");
             }
