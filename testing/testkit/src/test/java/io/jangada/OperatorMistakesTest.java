@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,17 @@ class OperatorMistakesTest {
         start(list(4, 5).removing(list(1, 2, 3).addresses()), 4, 5);
         assertReady(4, 5);
         assertThat(machine(4).members().voters()).hasSize(2);
+    }
+
+    @Test
+    void aRemovalDoesNotCountAVoterThatWasJustErased() {
+        start(list(1, 2, 3), 1, 2, 3);
+        machine(2).erase();
+        start(list(1, 2).removing(List.of(world.address(3))), 3);
+        assertReady(1);
+        start(list(1, 2, 3), 2);
+        assertReady(1, 2);
+        assertThat(machine(1).members().voters()).hasSize(2);
     }
 
     @Test

@@ -164,9 +164,7 @@ public final class BootstrapRules {
 
     private Decision withoutLeader(InstanceReport best, String recovery) {
         Membership members = best.members();
-        if (best.serves()
-                || Quorum.isMajority(members, node -> survivorsOf(best)
-                        .anyMatch(other -> other.id().equals(node)))) {
+        if (best.serves() || hasQuorum(members, best)) {
             return hasMoved(own) ? waitForNewAddress(own) : waitFor("an answer of the leader" + details());
         } else if (!own.lineage().isEmpty() && own.recoveryCode().equals(recovery)) {
             return new Decision(Action.RECOVER, "its election as the only member", own);
@@ -193,13 +191,31 @@ public final class BootstrapRules {
         } else if (!leader.settings().listed()) {
             return waitFor("the leader " + leader.address() + " to use a list of members, not self and peer");
         }
-        String obstacle = settings.leaves() || leader.members().isMember(own.id()) ? null : obstacleToJoin(leader);
+        String obstacle = settings.leaves() || leader.members().isMember(own.id())
+                ? obstacleToRemove(leader)
+                : obstacleToJoin(leader);
         return obstacle != null
                 ? waitFor(obstacle)
                 : new Decision(
                         Action.REQUEST_CHANGE,
                         "the leader " + leader.address() + " to change the members" + details(),
                         leader);
+    }
+
+    /** For an election timeout, the leader still counts a voter that has lost its data. */
+    private @Nullable String obstacleToRemove(InstanceReport leader) {
+        List<NodeId> remaining = new ArrayList<>(leader.members().voters());
+        List<MembershipStep> steps = stepsFor(own, leader);
+        boolean shrinks = remaining.removeIf(voter -> steps.contains(new MembershipStep.Remove(voter)));
+        return !shrinks || hasQuorum(Membership.ofVoters(remaining), leader)
+                ? null
+                : "a quorum of the voters that remain after the removal, " + leader.addresses(remaining::contains)
+                        + details();
+    }
+
+    private boolean hasQuorum(Membership voters, InstanceReport group) {
+        return Quorum.isMajority(
+                voters, node -> survivorsOf(group).anyMatch(other -> other.id().equals(node)));
     }
 
     private @Nullable String obstacleToJoin(InstanceReport leader) {
