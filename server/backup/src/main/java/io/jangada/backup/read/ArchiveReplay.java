@@ -52,7 +52,7 @@ public final class ArchiveReplay implements AutoCloseable {
     private ArchivePoint position = new ArchivePoint(0, 0, 0, 0);
     private long batchBytes;
 
-    /** Whether the position omits entries without changes, so that all times of one state give one index. */
+    /** True if the position omits entries without changes, so that all times of one state give one index. */
     private boolean endsAtChange;
 
     /** Creates the store in a new subfolder, which {@link #close} deletes. */

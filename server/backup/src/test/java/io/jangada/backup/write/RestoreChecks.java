@@ -30,7 +30,7 @@ final class RestoreChecks implements ReplayReport {
     int exact;
     int refused;
 
-    /** Whether a slow clock may have been corrected between two starts. That looks like a long downtime. */
+    /** True if a slow clock may have been corrected between two starts. That looks like a long downtime. */
     boolean startsHideJumps;
 
     /** The last time at which a cluster was lost, with the changes that it had not archived. */

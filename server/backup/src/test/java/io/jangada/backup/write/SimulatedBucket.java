@@ -51,7 +51,7 @@ final class SimulatedBucket implements ObjectStore {
     /** The time of the first full backup in each timeline. */
     final Map<String, Long> firstFullMillis = new HashMap<>();
 
-    /** Whether a write has arrived after the loss of its cluster, and so after a restore. */
+    /** True if a write has arrived after the loss of its cluster, and so after a restore. */
     boolean wroteAfterLoss;
 
     private final ArchiveSimulation world;
