@@ -163,7 +163,14 @@ public final class DiskDamager {
         if (interrupted || blocks.isEmpty() || !endsWithCheckpoint) {
             return blocks;
         }
-        int mark = Collections.max(blocks);
+        // The write may also have filled the rest of a sparse segment, after its mark.
+        byte[] content = disk.contents(segment);
+        int blockBytes = BLOCK_SECTORS * SimDisk.SECTOR_BYTES;
+        int end = Math.min(content.length, (Collections.max(blocks) + 1) * blockBytes) - 1;
+        while (end > 0 && content[end] == 0) {
+            end--;
+        }
+        int mark = end / blockBytes;
         if (chance.chance(0.5)) {
             return Set.of(mark);
         }
