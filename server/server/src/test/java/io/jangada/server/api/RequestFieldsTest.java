@@ -15,6 +15,8 @@ import io.jangada.kv.DeferredResponses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -114,10 +116,13 @@ class RequestFieldsTest {
     private static void check(Case one) throws Exception {
         if (one.value().startsWith(SEE)) {
             String[] test = one.value().substring(SEE.length()).split("\\.", 2);
-            assertThat(Stream.of(WatchServiceTest.class, RequestFieldsTest.class)
-                            .filter(type -> type.getSimpleName().equals(test[0]))
-                            .flatMap(type -> Arrays.stream(type.getDeclaredMethods())))
-                    .anyMatch(method -> method.getName().equals(test[1]) && method.isAnnotationPresent(Test.class));
+            assertThat(Stream.of(
+                                    "src/test/java/io/jangada/server/api",
+                                    "../../testing/verify/src/test/java/io/jangada/verify/archive")
+                            .map(folder -> Path.of(folder, test[0] + ".java"))
+                            .filter(Files::exists))
+                    .anySatisfy(file ->
+                            assertThat(file).content(StandardCharsets.UTF_8).contains("void " + test[1] + "("));
             return;
         }
         MethodDescriptor method = requireNonNull(ObservedServer.METHODS.get(one.method()));
