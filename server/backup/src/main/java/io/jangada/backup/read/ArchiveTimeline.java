@@ -121,7 +121,8 @@ public final class ArchiveTimeline {
                 damage.add(missing(full.to()));
             }
         }
-        spans.sort(Comparator.comparing(span -> span.fulls().get(0).name()));
+        spans.sort(Comparator.comparingLong((ArchiveSpan span) -> span.first().index())
+                .thenComparingLong(span -> span.last().index()));
     }
 
     private String missing(ArchivePoint to) {
@@ -240,9 +241,10 @@ public final class ArchiveTimeline {
 
     /** Returns whether the cluster of this timeline can have had this moment. It can have outlived the end. */
     boolean mayHave(RestoreGoal goal, long runningCluster) {
+        boolean beginsInTheFuture = name.createdMillis() > clock.epochMillis() + ArchivePoint.TOLERANCE_MILLIS;
         return start != null
                 && (goal.hasTime()
-                        ? name.createdMillis() <= goal.timeMillis() || has(goal)
+                        ? name.createdMillis() <= goal.timeMillis() || beginsInTheFuture || has(goal)
                         : !goal.isBefore(start)
                                 && (name.cluster() == runningCluster || goal.isReachedAt(requireNonNull(end))));
     }

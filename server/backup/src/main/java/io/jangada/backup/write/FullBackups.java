@@ -155,6 +155,7 @@ final class FullBackups {
         return full == null
                 || !isBaseOf(head)
                 || served != requested.get()
+                || !writeProblem.text.isEmpty()
                 || full.keys() != settings.keys().tag()
                 || Math.abs(source.clock.epochMillis() - full.to().timeMillis())
                         >= settings.fullInterval().toMillis();
