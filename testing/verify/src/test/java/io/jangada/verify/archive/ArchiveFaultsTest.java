@@ -27,6 +27,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -91,7 +92,8 @@ final class ArchiveFaultsTest {
                 long asked = System.currentTimeMillis();
                 double lag = metric(cluster.nodes().get(leader), "jangada_backup_lag_seconds");
                 cluster.nodes().forEach(ServerNode::kill9);
-                assertThat(oldestLostMillis(load)).isGreaterThanOrEqualTo(asked - Math.round(1000 * lag));
+                assertThat(oldestLostMillis(load.acknowledgedBy.get(leader)))
+                        .isGreaterThanOrEqualTo(asked - Math.round(1000 * lag));
             }
         }
     }
@@ -111,7 +113,7 @@ final class ArchiveFaultsTest {
             long killed = System.currentTimeMillis();
             cluster.nodes().forEach(ServerNode::kill9);
 
-            long ageMillis = killed - Math.min(killed, oldestLostMillis(load));
+            long ageMillis = killed - Math.min(killed, oldestLostMillis(load.acknowledged));
             System.out.println("the oldest lost write was " + ageMillis + " ms old");
             assertThat(ageMillis).isLessThan(10_000);
         }
@@ -181,12 +183,12 @@ final class ArchiveFaultsTest {
     }
 
     /** Restores the latest moment, and returns when the first write after it was acknowledged. */
-    private long oldestLostMillis(ArchiveLoad load) {
+    private long oldestLostMillis(NavigableMap<Long, Long> acknowledged) {
         String output = LocalCommand.run("snapshot", "restore", URL, "--data-dir=" + folder.resolve("restored"))
                 .output();
         Matcher restored = Pattern.compile("Restored revision (\\d+) ").matcher(output);
         assertThat(restored.find()).as(output).isTrue();
-        return load.acknowledged.tailMap(Long.parseLong(restored.group(1)), false).values().stream()
+        return acknowledged.tailMap(Long.parseLong(restored.group(1)), false).values().stream()
                 .min(Long::compare)
                 .orElse(Long.MAX_VALUE);
     }

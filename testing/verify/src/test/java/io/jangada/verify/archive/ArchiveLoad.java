@@ -22,6 +22,9 @@ final class ArchiveLoad implements AutoCloseable {
     /** The time of each acknowledged revision, in milliseconds since 1970. */
     final NavigableMap<Long, Long> acknowledged = new ConcurrentSkipListMap<>();
 
+    /** The same times for each member alone. A follower can answer before the leader has applied the write. */
+    final List<NavigableMap<Long, Long>> acknowledgedBy = new ArrayList<>();
+
     private final MemberChannels channels;
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
@@ -30,6 +33,7 @@ final class ArchiveLoad implements AutoCloseable {
         this.channels = channels;
         for (int member = 0; member < channels.size(); member++) {
             int target = member;
+            acknowledgedBy.add(new ConcurrentSkipListMap<>());
             threads.add(new Thread(() -> write(target), "archive-load"));
         }
         threads.forEach(Thread::start);
@@ -54,6 +58,7 @@ final class ArchiveLoad implements AutoCloseable {
                                 .getHeader()
                                 .getRevision();
                 acknowledged.putIfAbsent(revision, System.currentTimeMillis());
+                acknowledgedBy.get(member).putIfAbsent(revision, System.currentTimeMillis());
                 LockSupport.parkNanos(5_000_000);
             } catch (StatusRuntimeException e) {
                 LockSupport.parkNanos(100_000_000);
