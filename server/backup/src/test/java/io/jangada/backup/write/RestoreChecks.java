@@ -113,8 +113,15 @@ final class RestoreChecks implements ReplayReport {
     }
 
     private void requireLatest(Step got) {
-        world.bucket.objects.forEach((name, stored) ->
-                require(got.includes(stored.step()), "the latest moment lacks archived changes", name));
+        world.bucket.objects.forEach((name, stored) -> {
+            boolean isReplaced = isHiddenFromImage(stored) && got.millis > stored.millis();
+            require(isReplaced || got.includes(stored.step()), "the latest moment lacks archived changes", name);
+        });
+    }
+
+    /** The manual states this limit: an old image continues the timeline from the end that it sees. */
+    private boolean isHiddenFromImage(SimulatedBucket.Stored stored) {
+        return world.has(Trouble.OLD_IMAGE) && world.bucket.hidden.contains(stored);
     }
 
     private void requireTime(Step got, long millis) {
@@ -128,7 +135,8 @@ final class RestoreChecks implements ReplayReport {
                                 && world.bucket.objects.values().stream()
                                         .noneMatch(stored -> stored.millis() < millis
                                                 && !stored.writer().isDrill
-                                                && stored.step().includes(next)),
+                                                && stored.step().includes(next)
+                                                && !isHiddenFromImage(stored)),
                         "a time gives an older state",
                         next);
             }

@@ -54,6 +54,9 @@ final class SimulatedBucket implements ObjectStore {
     /** True if a write has arrived after the loss of its cluster, and so after a restore. */
     boolean wroteAfterLoss;
 
+    /** The objects of a lost cluster that the store has hidden from its successor. */
+    final Set<Stored> hidden = new HashSet<>();
+
     private final ArchiveSimulation world;
 
     SimulatedBucket(ArchiveSimulation world) {
@@ -92,6 +95,8 @@ final class SimulatedBucket implements ObjectStore {
             int slash = name.indexOf('/', folder.length());
             if (stored.millis() <= newestMillis) {
                 page.put(name.substring(folder.length(), slash < 0 ? name.length() : slash + 1), stored.bytes().length);
+            } else if (stored.writer().hosts.isEmpty()) {
+                hidden.add(stored);
             }
         });
         for (Map.Entry<String, Integer> entry : page.entrySet()) {
@@ -151,7 +156,10 @@ final class SimulatedBucket implements ObjectStore {
 
         private boolean put(String name, Stored stored) {
             world.trace("member " + member.host.number + " writes " + name);
-            wroteAfterLoss |= member.cluster.hosts.isEmpty();
+            if (member.cluster.hosts.isEmpty()) {
+                wroteAfterLoss = true;
+                hidden.add(stored);
+            }
             if (name.contains("/full/")) {
                 firstFullMillis.putIfAbsent(name.split("/")[0], world.epochMillis());
                 member.cluster.firstFullMillis = Math.min(member.cluster.firstFullMillis, world.epochMillis());
