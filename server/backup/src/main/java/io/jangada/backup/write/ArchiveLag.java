@@ -72,8 +72,12 @@ final class ArchiveLag {
         return waiting;
     }
 
-    /** Finds the oldest waiting change. The buffer must cover the end of the archive. */
-    void measure(long applied) throws IOException {
+    /**
+     * Finds the oldest waiting change. The buffer must cover the end of the archive.
+     *
+     * @param sinceNanos all entries after {@code applied} are newer than this time. They can arrive during an upload.
+     */
+    void measure(long applied, long sinceNanos) throws IOException {
         long now = source.clock.nanoTime();
         ArchivedChange first = source.buffer.firstChange(archived, applied);
         if (first == null) {
@@ -81,7 +85,7 @@ final class ArchiveLag {
         }
         long ageMillis = first == null ? 0 : source.clock.epochMillis() - first.timeMillis();
         if (hasBase() && ageMillis >= 0) {
-            safeNanos = now - (ageMillis + 1) * 1_000_000;
+            safeNanos = first == null ? sinceNanos : now - (ageMillis + 1) * 1_000_000;
         }
     }
 

@@ -178,7 +178,7 @@ final class ArchiveWriter {
         if (facts.leads() && Objects.equals(head, current.head())) {
             wrote(current, () -> segments.writeIdle(current, applied));
         }
-        lag.measure(applied);
+        lag.measure(applied, roundNanos);
         if (facts.leads() && !last && fulls.canBegin()) {
             FullBackups.Border border = state -> wrote(current, () -> segments.writeUpTo(current, state, true));
             if (facts.identity() != 0 && current.secret != facts.identity()) {

@@ -209,6 +209,23 @@ final class ArchiveWriterTest extends WithRigs {
     }
 
     @Test
+    void theLagIncludesAChangeDuringThePreviousUpload() throws IOException {
+        ArchiveRig rig = rig();
+        RigMember leader = rig.leader();
+        leader.objects.blocks = "-r2-";
+        rig.put("key", "one");
+        ArchiveRig.await(() -> leader.objects.blocked.get() == 1, () -> "the first upload");
+        rig.put("key", "two");
+        long changedNanos = System.nanoTime();
+        ArchiveRig.await(() -> System.nanoTime() - changedNanos > 100_000_000, () -> "the clock");
+        leader.objects.blocks = "-r3-";
+        ArchiveRig.await(() -> leader.objects.blocked.get() == 2, () -> "the second upload");
+
+        long ageMillis = (System.nanoTime() - changedNanos) / 1_000_000;
+        assertThat(leader.status().lagMillis()).isGreaterThanOrEqualTo(ageMillis);
+    }
+
+    @Test
     void aDeletedArchiveOrSegmentIsFollowedByAFullBackup() throws IOException {
         ArchiveRig rig = rig();
         RigMember leader = rig.leader();
