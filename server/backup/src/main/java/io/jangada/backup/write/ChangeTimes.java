@@ -129,6 +129,9 @@ final class ChangeTimes {
         confirming = false;
         if (success) {
             passEarlier(Long.MAX_VALUE);
+            // The clock of the previous process can have been ahead. An idle cluster would keep that time.
+            long millis = now();
+            sinceMillis = sinceMillis > millis + TOLERANCE_MILLIS ? millis : sinceMillis;
             confirmedNanos = startNanos;
             confirmedTerm = ledTerm;
         }

@@ -1,6 +1,7 @@
 package io.jangada.backup.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import io.jangada.backup.format.ArchiveKeys;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link ArchiveSimulation}. {@code -Darchive.from=SEED -Darchive.count=1} prints the trace of one seed. */
 final class ArchiveSimulationTest {
@@ -66,6 +69,13 @@ final class ArchiveSimulationTest {
             assertThat(exact).isGreaterThan(10 * count);
             assertThat(alerts).isLessThan(3 * count / 4);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5100076, 5100863, 5104659, 5104711, 5104770, 5104861, 9102651})
+    void seedsThatHaveFoundFaults(long seed) throws Exception {
+        ArchiveSimulation simulation = new ArchiveSimulation(seed, fixture());
+        assertThatCode(simulation::run).doesNotThrowAnyException();
     }
 
     @Test
