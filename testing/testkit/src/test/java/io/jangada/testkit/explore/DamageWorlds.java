@@ -47,7 +47,8 @@ final class DamageWorlds {
                 // The added voter 4 has lost its snapshot. Node 3 knows only a membership from before the addition.
                 new World("repair-added-member", "3 folders")
                         .after("join 4", "connect 1 2", "connect 1 3", "connect 1 4", "settle", "clock 3s", "elect 1")
-                        .after("timeout 1", "settle", "cut 3", "change 1 add-learner 4", "settle", "propose 1 a")
+                        .after("connect 4 1", "timeout 1", "settle", "cut 3", "change 1 add-learner 4", "settle")
+                        .after("timeout 1", "settle", "propose 1 a")
                         .after("settle", "snapshot 4", "change 1 promote 4", "settle", "timeout 1", "settle", "heal")
                         .after("crash 4", "lose-snapshots 4", "restart 4", "connect 4 3", "connect 4 1")
                         .allow(1 + more, "timeout 4"));
