@@ -12,5 +12,7 @@ module io.jangada.core {
     exports io.jangada.core.model;
     exports io.jangada.core.quorum to
             io.jangada.node;
+    exports io.jangada.core.replication to
+            io.jangada.node;
     exports io.jangada.core.step;
 }

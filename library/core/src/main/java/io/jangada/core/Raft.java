@@ -138,6 +138,13 @@ public final class Raft {
         roles.log().release(Math.min(index, roles.replicatedIndex()));
     }
 
+    /** Returns the term of an entry that the log has, or of the last compacted one. Otherwise returns 0. */
+    public long termAt(long index) {
+        return index < roles.log().baseIndex() || index > roles.log().lastIndex()
+                ? 0
+                : roles.log().termAt(index);
+    }
+
     /** Returns the weight of the entries in memory. */
     public long bytesInMemory() {
         return roles.log().bytesInMemory();

@@ -6,7 +6,6 @@ import static io.jangada.core.Core.ME;
 import static io.jangada.core.Core.command;
 import static io.jangada.core.Core.expectMessages;
 import static io.jangada.core.Core.expectNothing;
-import static io.jangada.core.Core.expectPromise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.core.message.AppendRequest;
@@ -88,7 +87,7 @@ class FirstEntryTest {
         core.sync();
         core.receive(AppendResponse.matched(A, ME, 5, 5));
         core.receive(AppendResponse.matched(B, ME, 5, 5));
-        core.receive(new ReadIndexRequest(A, ME, 5, 77));
+        core.read(77);
         expectMessages(core.after(20), new HeartbeatRequest(ME, A, 5, 2, 5), new HeartbeatRequest(ME, B, 5, 2, 5));
     }
 
@@ -134,22 +133,19 @@ class FirstEntryTest {
     }
 
     @Test
-    void aReadingFollowerLearnsTheCommitFromTheRoundOfItsRead() {
+    void aReadingFollowerLearnsTheCommitWithTheAnswer() {
         Core core = committed();
-        expectMessages(
-                core.receive(new ReadIndexRequest(A, ME, 5, 77)),
-                new HeartbeatRequest(ME, A, 5, 1, 4),
-                new HeartbeatRequest(ME, B, 5, 1, 0));
-        expectPromise(
-                core.receive(new HeartbeatResponse(A, ME, 5, 1, 4)), new ReadIndexResponse(ME, A, 5, 77, true, 4), 1);
+        Effects answer = core.receive(new ReadIndexRequest(A, ME, 5, 77));
+        assertThat(answer.messages()).containsExactly(new CommitNotice(ME, A, 5, 4));
+        assertThat(answer.promises())
+                .containsExactly(new Effects.Promise(new ReadIndexResponse(ME, A, 5, 77, true, 4), 1));
     }
 
     @Test
     void aReadingFollowerThatLacksTheEntryLearnsTheCommitAfterwards() {
         Core core = committed();
-        core.receive(new ReadIndexRequest(B, ME, 5, 77));
-        expectPromise(
-                core.receive(new HeartbeatResponse(A, ME, 5, 1, 4)), new ReadIndexResponse(ME, B, 5, 77, true, 4), 1);
+        assertThat(core.receive(new ReadIndexRequest(B, ME, 5, 77)).promises())
+                .containsExactly(new Effects.Promise(new ReadIndexResponse(ME, B, 5, 77, true, 4), 1));
         expectMessages(core.receive(AppendResponse.matched(B, ME, 5, 4)), new CommitNotice(ME, B, 5, 4));
     }
 

@@ -176,17 +176,17 @@ class LeaderTest {
     }
 
     @Test
-    void aReadOfAFollowerIsAnswered() {
+    void theRequestOfAFollowerConfirmsOnlyItsOwnRead() {
         Core core = Core.settledLeader();
-        core.receive(new ReadIndexRequest(B, ME, 5, 77));
-        Effects answer = core.receive(new HeartbeatResponse(A, ME, 5, 1, 4));
+        core.read(7);
+        Effects answer = core.receive(new ReadIndexRequest(B, ME, 5, 77));
         expectPromise(answer, new ReadIndexResponse(ME, B, 5, 77, true, 4), 1);
         assertThat(answer.readReady()).isEmpty();
     }
 
     @Test
     void waitingReadsAreRejectedWhenItStepsDown() {
-        Core core = Core.settledLeader();
+        Core core = Core.leader();
         core.read(7);
         core.receive(new ReadIndexRequest(B, ME, 5, 77));
         Effects effects = core.receive(new HeartbeatResponse(A, ME, 6, 2, 4));
@@ -196,7 +196,7 @@ class LeaderTest {
 
     @Test
     void readsHaveALimit() {
-        Core core = Core.settledLeader(new Limits(64, 100, 3, 200, 400, 150, 1));
+        Core core = Core.leader(new Limits(64, 100, 3, 200, 400, 150, 1));
         core.read(7);
         assertThat(core.read(8).refused()).containsExactly(new Effects.Refused(8, Refusal.OVERLOADED, ME));
         expectPromise(core.receive(new ReadIndexRequest(B, ME, 5, 9)), new ReadIndexResponse(ME, B, 5, 9, false, 0), 1);

@@ -50,6 +50,7 @@ import io.jangada.node.loop.NodeLifecycle;
 import io.jangada.node.loop.NodeLoop;
 import io.jangada.node.loop.NodeParts;
 import io.jangada.node.loop.StateReplacement;
+import io.jangada.node.observe.Delays;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.Observers;
 import io.jangada.node.request.AppendListeners;
@@ -150,8 +151,9 @@ public final class LocalNode<R> implements CommandIntake<R> {
                 initial.raft().limits());
         LoopReports reports = new LoopReports(initial, observers, meters);
         LoopMeter meter = new LoopMeter(initial, requests.proposals(), executor, transport, meters);
-        LoopTimers timers =
-                host == null ? new LoopTimers(raft) : host.timersFor(raft, inbox, journal, applier, reports, meter);
+        LoopTimers timers = host == null
+                ? new LoopTimers(raft, new Delays(), journal)
+                : host.timersFor(raft, inbox, journal, applier, reports, meter);
         this.loop = new NodeLoop<>(
                 initial, raft, inbox, requests, executor, applier, reports, meter, timers, callbacks, clock, setup);
 

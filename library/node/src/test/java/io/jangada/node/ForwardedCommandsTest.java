@@ -58,6 +58,7 @@ class ForwardedCommandsTest {
 
     @Test
     void aRepeatedCommandTakesEffectOnce() {
+        group.withoutOrigins = message -> true;
         group.lost = message -> message instanceof ForwardResponse;
         CompletableFuture<String> command = follower.propose(Group.bytes("a"));
         group.settle();

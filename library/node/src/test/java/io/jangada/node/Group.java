@@ -12,7 +12,9 @@ import io.jangada.core.config.Options;
 import io.jangada.core.config.RaftConfig;
 import io.jangada.core.config.SnapshotLimits;
 import io.jangada.core.config.Timing;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.Message;
+import io.jangada.core.model.Entry;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.NodeId;
@@ -171,6 +173,9 @@ public final class Group {
     final Set<NodeId> paused = new HashSet<>();
 
     Predicate<Message> lost = message -> false;
+    /** The appends that lose the origins of their entries, as with an older release. */
+    Predicate<Message> withoutOrigins = message -> false;
+
     /** The messages that the transport reports as not sent. */
     Predicate<Message> notSent = message -> false;
 
@@ -324,7 +329,7 @@ public final class Group {
             } else {
                 MessageReceiver receiver = receivers.get(message.to());
                 if (receiver != null) {
-                    receiver.receive(message);
+                    receiver.receive(carry(message));
                 }
                 quiet = 0;
             }
@@ -385,5 +390,22 @@ public final class Group {
 
     public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private Message carry(Message message) {
+        if (!(message instanceof AppendRequest append) || !withoutOrigins.test(message)) {
+            return message;
+        }
+        List<Entry> entries = append.entries().stream()
+                .map(entry -> new Entry(entry.index(), entry.term(), entry.type(), entry.payload()))
+                .toList();
+        return new AppendRequest(
+                append.from(),
+                append.to(),
+                append.term(),
+                append.prevLogIndex(),
+                append.prevLogTerm(),
+                entries,
+                append.leaderCommit());
     }
 }

@@ -3,7 +3,6 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.ReadLevel;
-import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.core.config.Options;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
@@ -63,7 +62,7 @@ class LeaderExitTest {
         group.lost = message -> false;
         group.connectAll();
         group.pass(2_500);
-        assertThat(Outcome.failureOf(command)).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(command).isCompletedWithValue("a#1");
         assertThat(group.machine(nextLeader()).applied).containsExactly("a");
     }
 

@@ -18,6 +18,7 @@ import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -100,7 +101,7 @@ class LocalNodeTest {
         Group group = new Group(3, true);
         LocalNode<String> leader = group.elect();
         group.cutOff.add(leader.status().raft().self());
-        CompletableFuture<String> lost = leader.propose(Group.bytes("lost"));
+        CompletableFuture<String> lost = leader.propose(Group.bytes("lost"), Duration.ofMillis(1_150));
         CompletableFuture<Long> read = leader.readBarrier();
         group.pass(1_200);
         assertThat(leader.status().raft().leads()).isFalse();
@@ -196,13 +197,13 @@ class LocalNodeTest {
     }
 
     @Test
-    void aLostForwardAnswerLeavesTheOutcomeUnknown() {
+    void theOriginOfAnEntryReplacesALostAnswer() {
         Group group = new Group(3, true);
         LocalNode<String> follower = group.followerOf(group.elect());
         group.lost = message -> message instanceof ForwardResponse;
         CompletableFuture<String> a = follower.propose(Group.bytes("a"));
-        group.pass(5_100);
-        assertThat(failureOf(a)).isInstanceOf(OutcomeUnknownException.class);
+        group.settle();
+        assertThat(a).isCompletedWithValue("a#1");
     }
 
     @Test

@@ -174,6 +174,7 @@ class OutcomesTest {
         LocalNode<String> leader = group.elect();
         NodeId old = leader.status().raft().self();
         LocalNode<String> follower = group.followerOf(leader);
+        group.withoutOrigins = message -> true;
         List<Message> forwards = new ArrayList<>();
         group.lost = message -> {
             if (message instanceof ForwardRequest) {

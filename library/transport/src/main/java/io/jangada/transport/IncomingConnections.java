@@ -149,12 +149,15 @@ final class IncomingConnections {
         if (older != null) {
             reportDuplicate(key(greeting), older.description(), connection.description());
             older.close("replaced by a newer one");
+        } else {
+            context.signs().countIncoming(greeting.sender(), 1);
         }
     }
 
     void ended(Greeting greeting, IncomingConnection connection) {
         if (current.remove(key(greeting), connection)) {
             previousAddresses.remove(key(greeting));
+            context.signs().countIncoming(greeting.sender(), -1);
         }
     }
 

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 final class PeerLink implements Dialer.Events {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
+    /** Each report wakes all groups. After this many attempts, the election timeouts are about to end anyway. */
+    private static final int REPORTED_FAILURES = 5;
+
     private final NodeId peer;
     private final Dialer.Target target;
     private final TransportContext context;
@@ -52,6 +55,7 @@ final class PeerLink implements Dialer.Events {
     private int outages;
     private long failingSinceNanos;
     private long readySinceNanos;
+    private long endedAtNanos;
 
     PeerLink(Dialer.Target target, TransportContext context, Consumer<PeerLink> onReady) {
         this.onReady = onReady;
@@ -148,6 +152,7 @@ final class PeerLink implements Dialer.Events {
         readySinceNanos = System.nanoTime();
         context.counters().connectionsOpened.increment();
         context.throttle().log("ready " + peer, 5, suffix -> LOG.info("connected to {}{}{}", name, history, suffix));
+        context.signs().connected();
         ready = connection;
         onReady.accept(this);
         informed.clear();
@@ -162,6 +167,7 @@ final class PeerLink implements Dialer.Events {
             return;
         }
         ready = null;
+        endedAtNanos = System.nanoTime();
         if (dialer.isClosed()) {
             return;
         }
@@ -176,8 +182,10 @@ final class PeerLink implements Dialer.Events {
                                 suffix));
         if (System.nanoTime() - readySinceNanos >= context.config().timing().backoffMaxNanos()) {
             backoff.reset();
+            dialer.execute(dialer::dial);
+        } else {
+            dialLater();
         }
-        dialLater();
     }
 
     private void setRefusal(Refusal latest) {
@@ -197,9 +205,11 @@ final class PeerLink implements Dialer.Events {
         if (failures == 1) {
             failingSinceNanos = System.nanoTime();
             if (outages > 0 && refusal == Refusal.NONE) {
-                context.receivers().all().forEach(receiver -> context.receivers()
-                        .peerUnreachable(receiver, peer));
+                context.receivers().peerLost(peer, receiver -> receiver.peerKnowsGroup(peer, false));
             }
+        }
+        if (outages > 0 && failures <= REPORTED_FAILURES && context.signs().seemsDead(peer, endedAtNanos)) {
+            context.receivers().peerLost(peer, receiver -> receiver.peerUnreachable(peer));
         }
         String count = failures == 1 ? "" : "; attempt " + failures + " in " + since(failingSinceNanos);
         // Log each outage at once and each reason once in 30 s, and limit the lines for many short outages.

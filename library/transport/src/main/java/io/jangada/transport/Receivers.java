@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,11 +80,14 @@ final class Receivers {
         }
     }
 
-    void peerUnreachable(MessageReceiver receiver, NodeId peer) {
-        try {
-            receiver.peerKnowsGroup(peer, false);
-        } catch (RuntimeException e) {
-            failed(receiver, "lost connection to node " + peer, e);
+    /** Reports a lost connection to all receivers. */
+    void peerLost(NodeId peer, Consumer<MessageReceiver> report) {
+        for (MessageReceiver receiver : all()) {
+            try {
+                report.accept(receiver);
+            } catch (RuntimeException e) {
+                failed(receiver, "lost connection to node " + peer, e);
+            }
         }
     }
 

@@ -89,6 +89,7 @@ public final class TcpTransport implements Transport {
                 throttle,
                 directory,
                 new AddressLookup(config.self()),
+                new PeerSigns(),
                 endpoint);
         Peers peers = new Peers(context);
         IncomingConnections incoming = new IncomingConnections(context, peers);

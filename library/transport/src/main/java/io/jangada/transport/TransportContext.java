@@ -17,6 +17,7 @@ record TransportContext(
         LogThrottle throttle,
         MemberDirectory directory,
         AddressLookup lookup,
+        PeerSigns signs,
         @Nullable TlsEndpoint tls) {
 
     /** Ends the threads. */

@@ -60,4 +60,9 @@ public abstract class ForwardingReceiver implements MessageReceiver {
     public CompletableFuture<byte[]> answer(byte[] question) {
         return receiver.answer(question);
     }
+
+    @Override
+    public void peerUnreachable(NodeId peer) {
+        receiver.peerUnreachable(peer);
+    }
 }

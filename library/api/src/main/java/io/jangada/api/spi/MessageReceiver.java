@@ -59,6 +59,13 @@ public interface MessageReceiver {
     default void peerKnowsGroup(NodeId peer, boolean knows) {}
 
     /**
+     * Called if all connections with a peer have ended and a new one has failed, as after the end of its process. If a
+     * quorum reports this of its leader, it elects another one at once. A later message of the peer cancels the report,
+     * so repeat it a few times. Safety does not depend on this call.
+     */
+    default void peerUnreachable(NodeId peer) {}
+
+    /**
      * Called if the transport has dropped a message of this node before it sent any byte of it, for example because
      * there is no connection. The peer will certainly never receive the message. Can be called during
      * {@link Transport#send}.

@@ -8,9 +8,17 @@ import io.jangada.core.model.NodeId;
  * @param round the round of the request; 0 if the request had an older term, which confirms nothing
  * @param lastLogIndex the last entry in the log, durable or not. It only helps the leader to detect lost appends
  * @param appliedIndex the last entry that the state machine has applied; -1 if it is unknown. The node sets it
+ * @param delayNanos how slow the process or the disk of the sender has recently been; -1 if it is unknown, and
+ *     {@link Long#MAX_VALUE} if the sender has transferred its leadership for that reason. The node sets it
  */
-public record HeartbeatResponse(NodeId from, NodeId to, long term, long round, long lastLogIndex, long appliedIndex)
+public record HeartbeatResponse(
+        NodeId from, NodeId to, long term, long round, long lastLogIndex, long appliedIndex, long delayNanos)
         implements Message {
+
+    /** Creates a response whose delay is unknown. */
+    public HeartbeatResponse(NodeId from, NodeId to, long term, long round, long lastLogIndex, long appliedIndex) {
+        this(from, to, term, round, lastLogIndex, appliedIndex, -1);
+    }
     /** Creates a response whose applied index is unknown. */
     public HeartbeatResponse(NodeId from, NodeId to, long term, long round, long lastLogIndex) {
         this(from, to, term, round, lastLogIndex, -1);

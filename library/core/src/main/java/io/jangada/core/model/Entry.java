@@ -16,11 +16,18 @@ public final class Entry {
     private final long term;
     private final EntryType type;
     private final byte[] payload;
+    private final long origin;
 
     /** The length of the payload is in another cache line, which most readers of the weight do not need. */
     private final int weight;
 
     public Entry(long index, long term, EntryType type, byte[] payload) {
+        this(index, term, type, payload, 0);
+    }
+
+    /** Creates an entry with an {@link #origin}. */
+    public Entry(long index, long term, EntryType type, byte[] payload, long origin) {
+        this.origin = origin;
         this.index = index;
         this.term = term;
         this.type = Objects.requireNonNull(type);
@@ -64,6 +71,15 @@ public final class Entry {
     /** Returns the payload without copying it. */
     public byte[] payload() {
         return payload;
+    }
+
+    /**
+     * Returns a number that identifies the proposal of a command, or 0 if it is unknown. The log does not store it, and
+     * {@link #equals} ignores it. If a transport carries it, a node can distinguish its command from an equal one after
+     * the loss of a leader.
+     */
+    public long origin() {
+        return origin;
     }
 
     /** Returns the time of an entry that {@link #time} has created; empty for all other entries. */

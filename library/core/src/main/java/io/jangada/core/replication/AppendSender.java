@@ -30,9 +30,11 @@ final class AppendSender {
         this.quietIndex = log.commitIndex() == log.lastIndex() ? log.lastIndex() + 1 : 0;
     }
 
-    /** Announces every commit at once from now on. */
-    void endQuiet() {
+    /** Announces every commit at once from now on. Returns whether the latest one has not been announced. */
+    boolean endQuiet() {
+        boolean omitted = quietIndex != 0 && quietIndex == log.commitIndex();
         quietIndex = 0;
+        return omitted;
     }
 
     /** Sends everything that the follower can take now. */

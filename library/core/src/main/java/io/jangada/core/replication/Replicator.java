@@ -80,8 +80,10 @@ public final class Replicator {
     }
 
     /** Announces every commit at once from now on, because a read of a follower may wait for it. */
-    public void endQuiet() {
-        sender.endQuiet();
+    public void endQuiet(long nowNanos, Effects out) {
+        if (sender.endQuiet()) {
+            sendToAll(nowNanos, out);
+        }
     }
 
     /** Returns the last entry up to which the durable log of this node equals the leader's. */

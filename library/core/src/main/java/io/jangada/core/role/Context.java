@@ -7,6 +7,7 @@ import io.jangada.core.log.RaftLog;
 import io.jangada.core.log.WriteStream;
 import io.jangada.core.membership.MembershipLog;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.PreVoteRequest;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.EntryType;
@@ -140,6 +141,10 @@ final class Context {
     /** Sends a message when all changes so far are durable, including those of the current step. */
     void sendAfterWrites(Message message) {
         out().promise(message, writes.latestSequence());
+    }
+
+    void requestPreVote(NodeId voter) {
+        out().send(new PreVoteRequest(self(), voter, term() + 1, log.lastIndex(), log.lastTerm()));
     }
 
     // Term and vote

@@ -10,6 +10,8 @@ import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
+import io.jangada.core.message.PreVoteRequest;
+import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.SnapshotRequest;
@@ -26,6 +28,7 @@ import io.jangada.core.step.Proposal;
 import io.jangada.core.step.Refusal;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replicates the log of a leader and forwards client requests to it. If it hears from no leader for an election
@@ -35,6 +38,12 @@ final class Follower extends NonLeader {
     private final HistoryCheck history;
     private NodeId leader;
     private long leaderHeardAtNanos;
+
+    /** Null unless the leader is reported as unreachable, and has not been heard since. */
+    private @Nullable EarlyPreVote early;
+
+    /** The time of that report. */
+    private long lostAtNanos;
 
     Follower(Context context, Transitions transitions, NodeId leader, long electionDeadlineNanos) {
         super(context, transitions);
@@ -56,6 +65,10 @@ final class Follower extends NonLeader {
 
     @Override
     boolean leaderIsLive() {
+        return early == null && heardRecently();
+    }
+
+    private boolean heardRecently() {
         return !leader.isNone()
                 && context.now() - leaderHeardAtNanos < context.config.timing().electionTimeoutMinNanos();
     }
@@ -63,6 +76,7 @@ final class Follower extends NonLeader {
     @Override
     void contact(NodeId peer, long atNanos) {
         if (peer.equals(leader) && atNanos - leaderHeardAtNanos > 0) {
+            early = atNanos - lostAtNanos > 0 ? null : early;
             leaderHeardAtNanos = atNanos;
             electionDeadlineNanos = atNanos + context.electionTimeoutNanos();
         }
@@ -88,6 +102,7 @@ final class Follower extends NonLeader {
 
     private void heardFromLeader(NodeId node) {
         leader = node;
+        early = null;
         leaderHeardAtNanos = context.now();
         context.followerLease.renew(context.now());
         electionDeadlineNanos = context.now() + context.electionTimeoutNanos();
@@ -107,6 +122,38 @@ final class Follower extends NonLeader {
     }
 
     // Votes
+
+    @Override
+    public void onPeerUnreachable(Event.PeerUnreachable event) {
+        if (event.peer().equals(leader) && !context.followerLease.isActive(context.now())) {
+            lostAtNanos = context.now();
+            early = early == null ? new EarlyPreVote(context) : early;
+            early.requestVotes(leader);
+        }
+    }
+
+    /** If the connection to another peer returns, the network has probably failed, and not the leader. */
+    @Override
+    public void onPeerConnected(Event.PeerConnected event) {
+        super.onPeerConnected(event);
+        early = null;
+    }
+
+    @Override
+    public void onPreVoteRequest(PreVoteRequest message) {
+        if (early != null && !early.yieldsTo(message) && heardRecently()) {
+            Rejections.reject(context, message);
+        } else {
+            super.onPreVoteRequest(message);
+        }
+    }
+
+    @Override
+    public void onPreVoteResponse(PreVoteResponse message) {
+        if (early != null && early.wins(message)) {
+            transitions.toCandidate(false);
+        }
+    }
 
     @Override
     public void onVoteRequest(VoteRequest message) {

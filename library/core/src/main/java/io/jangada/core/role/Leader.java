@@ -74,8 +74,8 @@ final class Leader extends ActiveRole {
     }
 
     /**
-     * Returns whether a majority has confirmed this leader so recently that no other can have been elected (thesis
-     * §6.2).
+     * Returns whether a majority has confirmed this leader within the shortest election timeout (thesis §6.2). Another
+     * leader can exist nevertheless.
      */
     @Override
     boolean leaderIsLive() {
@@ -241,7 +241,7 @@ final class Leader extends ActiveRole {
 
     @Override
     public void onReadIndexRequest(ReadIndexRequest message) {
-        replicator.endQuiet();
+        replicator.endQuiet(context.now(), context.out());
         if (reads.add(message)) {
             beginRoundForReads();
         } else {

@@ -4,8 +4,10 @@ import io.jangada.core.message.ForwardOutcome;
 import io.jangada.core.message.ForwardRequest;
 import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.read.HeartbeatRounds;
+import io.jangada.core.replication.Origins;
 import io.jangada.core.replication.Replicator;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Proposal;
@@ -51,7 +53,7 @@ final class LeaderProposals {
         for (Proposal proposal : event.proposals()) {
             Refusal refusal = refusalOf(proposal.command());
             if (refusal == null) {
-                Entry entry = append(proposal.command());
+                Entry entry = append(proposal.command(), Origins.of(context.self(), proposal.requestId()));
                 context.out().appended(proposal.requestId(), entry.index(), entry.term());
             } else {
                 context.out().refuse(proposal.requestId(), refusal, context.self());
@@ -75,7 +77,7 @@ final class LeaderProposals {
             respond(request, noSpace ? ForwardOutcome.NO_SPACE : ForwardOutcome.OVERLOADED, 0, 0);
             return;
         }
-        Entry entry = append(request.command());
+        Entry entry = append(request.command(), Origins.of(request.from(), request.requestId()));
         respond(request, ForwardOutcome.APPENDED, entry.index(), entry.term());
         hasForwarded = true;
     }
@@ -105,8 +107,8 @@ final class LeaderProposals {
                         context.self(), request.from(), context.term(), request.requestId(), outcome, index, term));
     }
 
-    private Entry append(byte[] command) {
-        Entry entry = Entry.command(context.log.lastIndex() + 1, context.term(), command);
+    private Entry append(byte[] command, long origin) {
+        Entry entry = new Entry(context.log.lastIndex() + 1, context.term(), EntryType.COMMAND, command, origin);
         append(entry);
         uncommitted.appended(entry);
         return entry;

@@ -3,6 +3,7 @@ package io.jangada.core.role;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.quorum.Quorum;
 import io.jangada.core.read.ReadQueue;
 import io.jangada.core.step.Event;
 import io.jangada.core.step.Refusal;
@@ -29,9 +30,21 @@ final class LeaderReads {
         }
     }
 
-    /** Adds the read of another node. Returns false if too many reads are waiting. */
+    /**
+     * Answers or adds the read of another node. Returns false if too many reads are waiting.
+     *
+     * <p>The request proves that its sender was in this term after the read began, as the response to a heartbeat
+     * would. It proves nothing for other reads, which may have begun after it was sent.
+     */
     boolean add(ReadIndexRequest request) {
-        return queue.add(new ReadQueue.Waiting(request.from(), request.requestId()));
+        ReadQueue.Waiting read = new ReadQueue.Waiting(request.from(), request.requestId());
+        boolean isQuorum = Quorum.isMajority(
+                context.membership(), node -> node.equals(context.self()) || node.equals(read.node()));
+        if (isQuorum && context.hasCommittedInTerm()) {
+            respond(read, true, context.log.commitIndex());
+            return true;
+        }
+        return queue.add(read);
     }
 
     /** Returns whether reads need a new heartbeat round, and the commit index is up to date. */

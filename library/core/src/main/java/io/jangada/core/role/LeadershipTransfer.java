@@ -209,7 +209,10 @@ final class LeadershipTransfer {
         }
         // If any such voter exists, the best one has a complete log too.
         NodeId best = best();
-        return isComplete(best) && priorityOf(best) > priorityOf(context.self()) && states.hasState(best)
+        return isComplete(best)
+                        && priorityOf(best) > priorityOf(context.self())
+                        && states.hasState(best)
+                        && !states.limps(best)
                 ? best
                 : NodeId.NONE;
     }

@@ -51,9 +51,7 @@ final class PreCandidate extends AbstractCandidate {
 
     @Override
     void requestVote(NodeId node) {
-        context.out()
-                .send(new PreVoteRequest(
-                        context.self(), node, context.term() + 1, context.log.lastIndex(), context.log.lastTerm()));
+        context.requestPreVote(node);
     }
 
     @Override
@@ -98,8 +96,7 @@ final class PreCandidate extends AbstractCandidate {
                 && message.lastLogTerm() == context.log.lastTerm()
                 && message.lastLogIndex() == context.log.lastIndex();
         if (rival && goesBefore(message.from())) {
-            context.sendAfterTerm(
-                    new PreVoteResponse(context.self(), message.from(), message.term(), context.term(), false));
+            Rejections.reject(context, message);
             return;
         }
         super.onPreVoteRequest(message);

@@ -10,6 +10,8 @@ import io.jangada.core.message.ForwardResponse;
 import io.jangada.core.message.HeartbeatRequest;
 import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.PreVoteRequest;
+import io.jangada.core.message.PreVoteResponse;
 import io.jangada.core.message.ReadIndexRequest;
 import io.jangada.core.message.ReadIndexResponse;
 import io.jangada.core.message.SnapshotOutcome;
@@ -39,6 +41,8 @@ final class Rejections {
         long term = context.term();
         if (message instanceof VoteRequest) {
             context.sendAfterTerm(new VoteResponse(self, sender, term, false));
+        } else if (message instanceof PreVoteRequest) {
+            context.sendAfterTerm(new PreVoteResponse(self, sender, message.term(), term, false));
         } else if (message instanceof AppendRequest) {
             // Without an index: if the sender now leads the current term, this must not look like a mismatch of the
             // logs.

@@ -17,6 +17,7 @@ import io.jangada.core.model.NodeId;
  *      +-------------------------------------------------------------------------------------+
  *
  *   Follower ---- leadership transfer (TimeoutNow) ----> Candidate
+ *   Follower ---- majority has lost the leader ({@link EarlyPreVote}) ----> Candidate
  * </pre>
  *
  * The term rises by one on each transition to Candidate. On a transition to Follower it rises to the higher term that

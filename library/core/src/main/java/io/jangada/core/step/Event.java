@@ -107,6 +107,14 @@ public sealed interface Event {
         }
     }
 
+    /** Reports that all connections with a peer have ended, and that a new one has failed. The report may be wrong. */
+    record PeerUnreachable(NodeId peer) implements Event {
+        @Override
+        public void accept(EventHandler handler) {
+            handler.onPeerUnreachable(this);
+        }
+    }
+
     /** Requests reads under the lease of the leader. Without a lease, they are like {@link Read}. */
     record LeaseRead(List<Long> requestIds) implements Event {
         public LeaseRead {

@@ -54,4 +54,6 @@ public interface EventHandler {
     default void onDelayFounding(Event.DelayFounding event) {}
 
     default void onBootstrap(Event.Bootstrap event) {}
+
+    default void onPeerUnreachable(Event.PeerUnreachable event) {}
 }

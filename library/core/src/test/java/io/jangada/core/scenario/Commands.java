@@ -186,6 +186,7 @@ public final class Commands {
             group.network().forEach(message -> answer(Text.message(message)));
             scenario.delayed().forEach(message -> answer(Text.message(message) + "  (delayed)"));
         });
+        commands.put("unreachable", words -> group.step(node(words), new Event.PeerUnreachable(words.node())));
         commands.put("connect", words -> {
             CoreNode node = node(words);
             CoreNode peer = node(words);

@@ -7,6 +7,7 @@ import io.jangada.api.spi.Clock;
 import io.jangada.api.spi.Storage;
 import io.jangada.core.model.SpaceLevel;
 import io.jangada.core.step.WriteBatch;
+import io.jangada.node.observe.Delays;
 import io.jangada.node.observe.Meters;
 import io.jangada.node.observe.WriteTimer;
 import io.jangada.node.request.Inbox;
@@ -44,6 +45,7 @@ public final class Journal extends SignalledWorker {
     private final Queue<WriteBatch> queue = new SpscUnboundedAtomicArrayQueue<>(64);
     private volatile @Nullable Runnable whenSpaceIsLow;
     private volatile @Nullable WorkerRunner sharedRunner;
+    private Delays syncs = new Delays();
     private boolean failed;
     /** The last batch that the current step has written, or 0. */
     private long lastWritten;
@@ -75,7 +77,13 @@ public final class Journal extends SignalledWorker {
     public void joinIfShared(SharedJournal host) {
         if (storage.sharesSync()) {
             sharedRunner = host.add(this, null, clock, Rounds.Placement.IN_ROUNDS);
+            syncs = host.syncs;
         }
+    }
+
+    /** Returns the durations of the syncs. Call it after {@link #joinIfShared}. */
+    public Delays syncs() {
+        return syncs;
     }
 
     /** Returns the runner of the host's journal, or null if this journal needs its own. */
@@ -125,7 +133,12 @@ public final class Journal extends SignalledWorker {
             return Long.MAX_VALUE;
         }
         writeQueued(nowNanos);
-        return syncWritten(nowNanos, null);
+        long nextNanos = syncWritten(nowNanos, null);
+        if (lastWritten > 0) {
+            long endNanos = clock.nanoTime();
+            syncs.add(endNanos - nowNanos, endNanos);
+        }
+        return nextNanos;
     }
 
     /** Runs the first half of a step: writes the queued batches, or a checkpoint. Returns whether it had batches. */

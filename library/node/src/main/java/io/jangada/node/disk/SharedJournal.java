@@ -1,6 +1,7 @@
 package io.jangada.node.disk;
 
 import io.jangada.api.spi.Clock;
+import io.jangada.node.observe.Delays;
 import io.jangada.node.thread.Rounds;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,9 @@ public final class SharedJournal extends Rounds {
      */
     private static final long BUSY_DELAY_NANOS = 400_000_000;
 
+    final Delays syncs = new Delays();
+    private final Clock time;
+
     private volatile LongUnaryOperator reclaim = nowNanos -> Long.MAX_VALUE;
     private volatile Executor exclusively = Runnable::run;
 
@@ -30,6 +34,7 @@ public final class SharedJournal extends Rounds {
 
     public SharedJournal(Clock clock) {
         super("journal", clock);
+        this.time = clock;
     }
 
     /** Sets the work that ends each round. It gets the time, and returns a deadline as {@link #runOnce} does. */
@@ -61,14 +66,21 @@ public final class SharedJournal extends Rounds {
                 round.add(member);
             }
         }
+        boolean wrote = false;
         for (Member member : round) {
             if (((Journal) member.worker()).writeQueued(nowNanos)) {
+                wrote = true;
                 idleAtNanos = OptionalLong.of(nowNanos + Checkpoints.DELAY_NANOS);
             }
         }
+        long startNanos = time.nanoTime();
         for (Member member : round) {
             long nanos = ((Journal) member.worker()).syncWritten(nowNanos, outbox);
             member.leave(nanos == Long.MAX_VALUE ? nanos : nanos + Math.floorMod(-nanos, GRID_NANOS));
+        }
+        if (wrote) {
+            long endNanos = time.nanoTime();
+            syncs.add(endNanos - startNanos, endNanos);
         }
     }
 

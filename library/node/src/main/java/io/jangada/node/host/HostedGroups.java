@@ -139,7 +139,7 @@ public final class HostedGroups extends SignalledWorker {
             long turn = passes++ % Math.max(1, loops.size());
             boolean fit = !loopLag.isTooSlowToLead();
             for (HostedLoop loop : loops.values()) {
-                loop.check();
+                loop.check(nowNanos);
                 fit &= !loop.isUnfitToLead();
                 if (all || turn-- == 0) {
                     loop.measureSpace();

@@ -52,6 +52,7 @@ final class HostedLoop extends LoopTimers {
     /** True if the disk hangs or has too little space. */
     private volatile boolean diskUnfit;
 
+    private volatile boolean rests;
     private volatile long commitIndex;
     private long turns;
     private Set<NodeId> draining = Set.of();
@@ -70,7 +71,7 @@ final class HostedLoop extends LoopTimers {
             Journal journal,
             LoopReports reports,
             LoopMeter meter) {
-        super(raft);
+        super(raft, loopLag.pauses, journal);
         this.contacts = contacts;
         this.leadership = leadership;
         this.applier = applier;
@@ -86,6 +87,12 @@ final class HostedLoop extends LoopTimers {
     @Override
     public long checkIntervalNanos(Timing timing) {
         return Math.max(timing.heartbeatIntervalNanos(), steadyDelayNanos);
+    }
+
+    /** The heartbeats of the host measure this, because they do not wait for busy groups. */
+    @Override
+    public long measureLateness(long intervalNanos, long nowNanos) {
+        return Long.MAX_VALUE;
     }
 
     @Override
@@ -191,7 +198,7 @@ final class HostedLoop extends LoopTimers {
 
     /** Returns whether this node runs, but would reject or stall requests as a leader. Thread-safe. */
     boolean isUnfitToLead() {
-        return (diskUnfit || lag.lags()) && row() != null;
+        return (diskUnfit || lag.lags() || rests) && row() != null;
     }
 
     /** Makes the loop run a turn that reads the rows of the other hosts. Thread-safe. */
@@ -206,7 +213,8 @@ final class HostedLoop extends LoopTimers {
     }
 
     /** Looks for a blocked loop and for blocked or lagging user code. Only for the thread of {@link HostedGroups}. */
-    void check() {
+    void check(long nowNanos) {
+        rests = slowness.rests(nowNanos);
         lag.check(commitIndex);
         long turn = runningTurn;
         boolean blocked = turn != 0 && turn == checkedTurn;

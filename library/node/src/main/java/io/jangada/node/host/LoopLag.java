@@ -1,5 +1,6 @@
 package io.jangada.node.host;
 
+import io.jangada.node.observe.Delays;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,6 +16,9 @@ final class LoopLag {
     private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(15);
     /** A candidate and its voter each need two turns: one for a message, and one after a write. */
     private static final int TURNS_OF_AN_ELECTION = 4;
+
+    /** The delays of the whole process. */
+    final Delays pauses = new Delays();
 
     private volatile long probeDueNanos;
     private volatile long lagNanos;

@@ -108,10 +108,15 @@ final class CommandAdmission {
             return false;
         }
         long nowNanos = clock.nanoTime();
-        boolean rejects = full || nowNanos - rejectedAtNanos < OVERLOAD_NANOS;
+        boolean rejects = full || rejects(nowNanos);
         if (rejects) {
             rejectedAtNanos = nowNanos;
         }
         return rejects;
+    }
+
+    /** Returns whether this node has recently rejected a command because of overload. */
+    boolean rejects(long nowNanos) {
+        return nowNanos - rejectedAtNanos < OVERLOAD_NANOS;
     }
 }

@@ -24,11 +24,11 @@ import io.jangada.node.request.CommandStages;
 import io.jangada.node.request.OpenRequests;
 import io.jangada.node.request.Request;
 import io.jangada.node.thread.Outbox;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +56,7 @@ public final class EffectExecutor<R> {
 
     private boolean identityIsUncommitted;
     private final Map<NodeId, String> newAddresses = new HashMap<>();
+    LongSupplier delayNanos = () -> -1;
     private Outbox outbox = new Outbox();
     private BiConsumer<String, Throwable> onFailure = (what, cause) -> {};
 
@@ -104,7 +105,7 @@ public final class EffectExecutor<R> {
         });
     }
 
-    /** Adds the replicas to a message, and the applied index, which the core does not know. */
+    /** Adds the replicas to a message, the applied index and the delay, which the core does not know. */
     private Message complete(Message message) {
         return raft.address(
                 message instanceof HeartbeatResponse plain
@@ -114,7 +115,8 @@ public final class EffectExecutor<R> {
                                 plain.term(),
                                 plain.round(),
                                 plain.lastLogIndex(),
-                                applier.appliedIndex())
+                                applier.appliedIndex(),
+                                delayNanos.getAsLong())
                         : message);
     }
 
@@ -141,6 +143,9 @@ public final class EffectExecutor<R> {
         for (var position : effects.appended()) {
             requests.proposals().appended(position, passedToApplier);
             requests.changes().appended(position);
+        }
+        if (write != null) {
+            requests.proposals().written(write.entries(), passedToApplier);
         }
         SnapshotMeta install = effects.install();
         if (install != null && install.index() > passedToApplier) {
@@ -220,32 +225,22 @@ public final class EffectExecutor<R> {
                 read = requests.reads().takeReached(passedToApplier)) {
             applier.read(read, outbox);
         }
-        if (requests.changes().awaits(passedToApplier)) {
+        if (requests.changes().size() > 0) {
             requests.changes()
-                    .committed(
-                            raft.membershipAt(passedToApplier),
-                            passedToApplier,
-                            raft.status().term())
+                    .committed(raft.membershipAt(passedToApplier), passedToApplier, raft::termAt)
                     .forEach(change -> applier.read(change, outbox));
         }
     }
 
     private void install(SnapshotMeta snapshot) {
-        requests.proposals().coveredBySnapshot(snapshot.index());
+        requests.proposals().coveredBySnapshot(snapshot);
         applier.install(snapshot, outbox);
         passedToApplier = snapshot.index();
     }
 
     private void passToApplier(long toIndex) {
-        List<Request.Propose<R>> proposals = new ArrayList<>();
-        for (long index = passedToApplier + 1;
-                index <= toIndex && requests.proposals().anyAppended();
-                index++) {
-            Request.Propose<R> proposal = requests.proposals().takeAt(index);
-            if (proposal != null) {
-                proposals.add(proposal);
-            }
-        }
+        List<Request.Propose<R>> proposals =
+                requests.proposals().takeCommitted(passedToApplier + 1, toIndex, raft::termAt);
         stages.committed(proposals);
         // If the state machine lags far behind, it reads the entries from the disk, so that they do not fill the
         // memory.

@@ -50,6 +50,11 @@ public record InboxReceiver(Inbox<?> inbox, LeaderExit exit, PeerSurvey survey) 
     }
 
     @Override
+    public void peerUnreachable(NodeId peer) {
+        inbox.event(new Event.PeerUnreachable(peer));
+    }
+
+    @Override
     public void peerDisowned(NodeId peer) {
         inbox.event(new Event.PeerRefused(peer, true));
     }

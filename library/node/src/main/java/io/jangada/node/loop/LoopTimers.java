@@ -4,6 +4,9 @@ import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.Timing;
 import io.jangada.node.apply.CallWatchdog;
+import io.jangada.node.disk.Journal;
+import io.jangada.node.observe.Delays;
+import io.jangada.node.observe.Slowness;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +16,25 @@ import org.jspecify.annotations.Nullable;
  */
 public class LoopTimers {
     public final Raft raft;
+    public final Slowness slowness;
+    private final Delays lateness;
+    private long probeNanos = Long.MIN_VALUE;
     private volatile @Nullable CallWatchdog watchdog;
 
-    public LoopTimers(Raft raft) {
+    public LoopTimers(Raft raft, Delays lateness, Journal journal) {
         this.raft = raft;
+        this.lateness = lateness;
+        this.slowness = new Slowness(lateness, journal.syncs());
+    }
+
+    /** Measures how late the checks run that should follow each other at this interval. Returns their next time. */
+    public long measureLateness(long intervalNanos, long nowNanos) {
+        // The margins let a leader measure in the turns of its heartbeats.
+        if (nowNanos + intervalNanos / 2 >= probeNanos) {
+            lateness.add(probeNanos == Long.MIN_VALUE ? 0 : Math.max(0, nowNanos - probeNanos), nowNanos);
+            probeNanos = nowNanos + intervalNanos + intervalNanos / 8;
+        }
+        return probeNanos;
     }
 
     /** Sets the watchdog. Thread-safe. */

@@ -116,7 +116,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         this.initialConfig = config;
         this.checkIntervalNanos = timers.checkIntervalNanos(config.raft().timing());
         this.times = new TimeEntries(applier, clock);
-        this.blocked = new BlockedLeader(config.raft().timing().electionTimeoutMaxNanos());
+        this.blocked = new BlockedLeader(config.raft().timing().electionTimeoutMaxNanos(), timers.slowness);
+        executor.delayNanos = () -> timers.slowness.reportNanos(clock.nanoTime());
     }
 
     private NodeStatus statusOf(Health health) {
@@ -254,7 +255,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
     }
 
     private void runChecks(long startNanos) {
-        long surveyNanos = survey.check(startNanos);
+        long probeNanos = Math.min(survey.check(startNanos), timers.measureLateness(checkIntervalNanos, startNanos));
         if (!survey.delaysElection() && timers.isTickDue(raftStatus, startNanos)) {
             step(TICK);
         }
@@ -264,7 +265,8 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         if (failure == null && disk.stallObserved(raft.diskStall(nowNanos))) {
             publishDiskStatus();
         }
-        Event probe = blocked.check(raftStatus, applier.appliedIndex(), nowNanos);
+        Event probe =
+                blocked.check(raftStatus, applier.appliedIndex(), admission().rejects(nowNanos), nowNanos);
         if (probe != null) {
             step(probe);
         }
@@ -280,7 +282,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
         dueNanos = Math.min(times.deadlineNanos(), RestoreSteps.deadlineNanos(inbox.restore(), nowNanos));
         long tickNanos = survey.delaysElection() ? Long.MAX_VALUE : timers.deadlineNanos(raftStatus);
         dueNanos = Math.min(dueNanos, Math.min(tickNanos, requests.nextDeadline(nowNanos)));
-        dueNanos = Math.min(dueNanos, Math.min(surveyNanos, timers.beforeWaiting(nowNanos)));
+        dueNanos = Math.min(dueNanos, Math.min(probeNanos, timers.beforeWaiting(nowNanos)));
     }
 
     private void advanceRestore() {
@@ -372,7 +374,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             Message content = ReplicaMessage.unwrap(message);
             meter.messageHandled(content, nowNanos);
             reports.received(content, raftStatus, nowNanos);
-            Event transfer = blocked.received(content, raftStatus);
+            Event transfer = blocked.received(content, raftStatus, nowNanos);
             if (transfer != null) {
                 step(transfer);
             }
@@ -433,7 +435,7 @@ public final class NodeLoop<R> implements Worker, Outbox.User {
             requests.failAll(() -> new NotLeaderException(why));
         }
         if (leadershipChanged) {
-            submitter.submit(requests.leadershipChanged(current));
+            submitter.leadershipChanged(current);
         }
     }
 

@@ -79,6 +79,9 @@ final class RequestSubmitter<R> {
      * The others wait for the next turn. Returns whether there were any.
      */
     boolean takeAll() {
+        if (requests.proposals().awaitsDecision()) {
+            submit(requests.decide(loop.raftStatus(), clock.nanoTime()));
+        }
         if (!inbox.hasRequests()) {
             return false;
         }
@@ -171,13 +174,11 @@ final class RequestSubmitter<R> {
     /** Submits requests to the core. */
     void submit(OpenRequests.Batch<R> batch) {
         if (!batch.proposals().isEmpty()) {
-            List<Proposal> proposals = new ArrayList<>(batch.proposals().size());
-            long nowNanos = clock.nanoTime();
-            for (Request.Propose<R> proposal : batch.proposals()) {
-                proposal.submitted(loop.raftStatus().term(), nowNanos);
-                proposals.add(new Proposal(proposal.id, proposal.command()));
+            List<Proposal> proposals =
+                    requests.proposals().submit(batch.proposals(), loop.raftStatus(), clock.nanoTime());
+            if (!proposals.isEmpty()) {
+                loop.step(new Event.Propose(proposals));
             }
-            loop.step(new Event.Propose(proposals));
         }
         if (!batch.reads().isEmpty()) {
             submitReads(batch.reads());
@@ -206,6 +207,7 @@ final class RequestSubmitter<R> {
 
     private void submit(GroupOperation operation) {
         operation.submitted(loop.raftStatus().term(), clock.nanoTime());
+        operation.committedBefore = loop.raftStatus().commitIndex();
         loop.step(operation.event());
     }
 
@@ -256,18 +258,26 @@ final class RequestSubmitter<R> {
     void connected(NodeId peer) {
         List<Message> again = new ArrayList<>();
         answers.removeIf(answer -> answer.to().equals(peer) && again.add(answer));
-        RaftStatus status = loop.raftStatus();
-        boolean toLeader = !status.leads() && status.leader().equals(peer);
-        if (toLeader) {
+        again.forEach(executor::send);
+        if (loop.raftStatus().leader().equals(peer)) {
+            leadershipChanged(loop.raftStatus());
+        }
+    }
+
+    /** Handles a change of term, role or leader, or a new connection to the leader. */
+    void leadershipChanged(RaftStatus status) {
+        boolean follows = !status.leads() && !status.leader().isNone();
+        if (follows) {
             // These commands may have arrived. They keep their ids, because a leader accepts each id at most once.
             for (Request.Propose<R> command : requests.proposals().repeatUnanswered(status.term())) {
-                again.add(new ForwardRequest(status.self(), peer, command.term, command.id, command.command()));
+                executor.send(new ForwardRequest(
+                        status.self(), status.leader(), command.term, command.id, command.command()));
             }
         }
-        again.forEach(executor::send);
-        if (toLeader) {
-            // Submits the held requests, as for a new leader.
-            submit(requests.leadershipChanged(status));
+        submit(requests.leadershipChanged(status));
+        if (follows && requests.proposals().isPaused()) {
+            // A read makes the leader announce its first commit at once, which decides the commands.
+            loop.step(BlockedLeader.PROBE);
         }
     }
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** A request that concerns the group and not its state: a membership change, a leadership transfer, or a step-down. */
 public abstract sealed class GroupOperation extends Request {
 
+    /** The commit index of this node at the latest submission. */
+    public long committedBefore;
+
     private GroupOperation(long deadlineNanos) {
         super(deadlineNanos);
     }

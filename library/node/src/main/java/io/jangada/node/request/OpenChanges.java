@@ -15,6 +15,7 @@ import io.jangada.node.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
@@ -46,44 +47,45 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
     /** Records that a leader has appended a change to its log. */
     public void appended(Effects.Appended position) {
         GroupOperation.Change change = open.get(position.requestId());
-        if (change != null && change.index == 0) {
+        if (change != null && !change.isHeld() && change.index == 0) {
             change.index = position.index();
             change.entryTerm = position.term();
         }
     }
 
-    /** Returns whether any open change has an index up to this one. */
-    public boolean awaits(long committedTo) {
-        for (GroupOperation.Change change : open.values()) {
-            if (change.index != 0 && change.index <= committedTo) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /**
-     * Compares the open changes with the latest committed membership.
+     * Compares the open changes with the latest committed membership. Holds those that a change of the leader has
+     * certainly discarded.
      *
-     * @param currentTerm the term of this node. The entry at the index of a change certainly belongs to the change if
-     *     it was committed in the term in which the leader appended it. In another term, a new leader may have replaced
-     *     it.
+     * @param terms returns the term of an entry, or 0 if it is compacted
      * @return the finished changes, which complete when this node has applied them
      */
-    public List<Request.AppliedChange> committed(MembershipAt latest, long committedTo, long currentTerm) {
+    public List<Request.AppliedChange> committed(MembershipAt latest, long committedTo, LongUnaryOperator terms) {
         List<Request.AppliedChange> finished = new ArrayList<>();
+        long committedTerm = terms.applyAsLong(committedTo);
         for (GroupOperation.Change change : List.copyOf(open.values())) {
-            if (change.index == 0 || change.index > committedTo) {
-                continue;
+            change.committed |= change.index != 0
+                    && change.index <= latest.index()
+                    && (committedTerm == change.entryTerm || terms.applyAsLong(change.index) == change.entryTerm);
+            if (change.committed) {
+                finishIfComplete(change, latest, finished);
+            } else if (!change.isHeld() && change.term < committedTerm) {
+                decide(change, latest, committedTo, terms);
             }
-            if (!change.committed && (currentTerm != change.entryTerm || latest.index() < change.index)) {
-                fail(change, leadershipChangedError(change));
-                continue;
-            }
-            change.committed = true;
-            finishIfComplete(change, latest, finished);
         }
         return finished;
+    }
+
+    private void decide(GroupOperation.Change change, MembershipAt latest, long committedTo, LongUnaryOperator terms) {
+        boolean absent = change.index == 0
+                ? latest.index() <= change.committedBefore
+                : change.index > committedTo || terms.applyAsLong(change.index) != 0;
+        if (absent) {
+            change.index = 0;
+            change.held(change.changedAtNanos - retryNanos);
+        } else {
+            fail(change, leadershipChangedError(change));
+        }
     }
 
     private void finishIfComplete(
@@ -155,23 +157,11 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
         }
     }
 
-    /**
-     * Handles a change of term, role or leader: changes that were submitted before it and are not known to be committed
-     * fail with an unknown outcome. Returns the held changes if there is a leader for them.
-     */
+    /** Handles a change of term, role or leader. Returns the held changes if there is a leader for them. */
     List<GroupOperation.Change> leadershipChanged(RaftStatus status) {
-        List<GroupOperation.Change> again = new ArrayList<>();
-        for (GroupOperation.Change change : List.copyOf(open.values())) {
-            if (change.isHeld()) {
-                if (!status.leader().isNone()) {
-                    again.add(change);
-                }
-            } else if (!change.committed
-                    && (change.term != status.term() || status.leader().isNone())) {
-                fail(change, leadershipChangedError(change));
-            }
-        }
-        return again;
+        return status.leader().isNone()
+                ? List.of()
+                : open.values().stream().filter(Request::isHeld).toList();
     }
 
     @Override
@@ -189,6 +179,8 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
         if (!change.isHeld() && change.index == 0 && nowNanos - change.changedAtNanos >= answerNanos) {
             // Only the work after the append can take long. Before it, a missing answer means a lost message.
             fail(change, new OutcomeUnknownException("no leader has answered the change" + ADVICE));
+        } else if (!change.isHeld() && !change.committed && RequestErrors.hasLeft(status)) {
+            fail(change, leadershipChangedError(change));
         }
         return change.isHeld() && !status.leader().isNone() && nowNanos - change.changedAtNanos >= pauseOf(change);
     }

@@ -121,6 +121,11 @@ public final class OpenRequests<R> {
                 renumbered(changes, changes.leadershipChanged(status)));
     }
 
+    /** See {@link OpenProposals#decide}. */
+    public Batch<R> decide(RaftStatus status, long nowNanos) {
+        return new Batch<>(renumbered(proposals, proposals.decide(status, nowNanos)), List.of(), List.of());
+    }
+
     /** Fails overdue requests. Returns the requests to submit again. */
     public Batch<R> expire(RaftStatus status, long nowNanos) {
         transfers.expire(status, nowNanos);

@@ -79,6 +79,18 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
         long firstId;
 
+        /** True if another command precedes this one in its batch. */
+        boolean follows;
+
+        /** True if this node led when the command was submitted. */
+        boolean onLeader;
+
+        /** True if this node may have received the entry of the command without recognizing it. */
+        boolean inDoubt;
+
+        /** The checksum of the command; -1 until it is needed. */
+        long checksum = -1;
+
         /** The index that the leader gave to the command; 0 while it is unknown. */
         public long index;
 
@@ -118,6 +130,11 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
             }
         }
 
+        /** Returns whether the client knows a position, so that the command must not get another one. */
+        boolean hasReportedPosition() {
+            return appended != null && index != 0;
+        }
+
         /** Completes the future, and runs the callbacks of the client on this thread unless the listener still runs. */
         public void succeed(R result) {
             if (listenerCall == null) {
@@ -143,6 +160,7 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** Adds a command to the batch of this one, directly after it. */
         public void follow(Propose<R> other) {
             next = other;
+            other.follows = true;
         }
 
         /** Removes and returns the command that follows in the batch, or returns null. */

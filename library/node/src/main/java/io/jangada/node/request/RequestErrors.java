@@ -155,4 +155,9 @@ public final class RequestErrors {
     public static NodeClosedException closed() {
         return new NodeClosedException("the node has been closed");
     }
+
+    /** Returns whether this node is outside its group, so that no leader will report the outcome of its requests. */
+    static boolean hasLeft(RaftStatus status) {
+        return status.leader().isNone() && !status.currentMembership().isMember(status.self());
+    }
 }

@@ -387,4 +387,41 @@ class LeaderPlacementTest {
         assertThat(counts()).containsExactly(1L, 0L, 29L);
         assertAtRest();
     }
+
+    @Test
+    void eachGroupOfADeadHostElectsOnceWithoutATimeout() {
+        groupCount = 1_000;
+        VirtualHosts.ALL.forEach(host -> groups().forEach(group -> hosts.start(host, group)));
+        hosts.pass(3_000);
+        long lost = counts().get(0);
+        long terms = terms();
+        hosts.groupMessages = 0;
+
+        hosts.kill(1);
+        hosts.reportUnreachable(1);
+        hosts.pass(0);
+
+        assertThat(terms() - terms).isEqualTo(lost).isPositive();
+        assertThat(hosts.groupMessages).isLessThan(15 * lost);
+        assertThat(counts().get(1)).isBetween(400L, 600L);
+        hosts.pass(2_000);
+        assertThat(terms() - terms).isEqualTo(lost);
+    }
+
+    @Test
+    void aLimpingHostLosesItsBusyLeadersAndGetsThemBackMuchLater() {
+        start(true);
+        for (int i = 0; i < 40; i++) {
+            groups().forEach(group -> hosts.node(2, group).propose(Group.bytes("a")));
+            hosts.paused = 1;
+            hosts.pass(240);
+            hosts.paused = 0;
+            hosts.pass(10);
+        }
+        assertThat(counts().get(0)).isZero();
+        hosts.pass(40_000);
+        assertThat(counts().get(0)).isZero();
+        hosts.pass(30_000);
+        assertThat(counts()).containsExactly(10L, 10L, 10L);
+    }
 }

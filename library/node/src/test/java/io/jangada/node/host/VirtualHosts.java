@@ -68,6 +68,9 @@ final class VirtualHosts {
     /** The hosts whose connections each node reports. */
     List<Integer> connected = ALL;
 
+    /** The host that does not run, or 0. */
+    long paused;
+
     boolean spreads;
     int maxDelayMillis;
     long groupMessages;
@@ -154,6 +157,10 @@ final class VirtualHosts {
         receivers.keySet().removeIf(place -> place.host() == host);
     }
 
+    void reportUnreachable(long host) {
+        receivers.values().forEach(receiver -> receiver.peerUnreachable(NodeId.of(host)));
+    }
+
     MemoryStorage storage(long host, long group) {
         return storages.computeIfAbsent(new Place(host, group), place -> new MemoryStorage());
     }
@@ -219,7 +226,8 @@ final class VirtualHosts {
     }
 
     private boolean isBlocked(Task task) {
-        return blocked.contains(new WorkerOf(task.place.host(), task.place.group(), task.worker.getClass()));
+        return task.place.host() == paused
+                || blocked.contains(new WorkerOf(task.place.host(), task.place.group(), task.worker.getClass()));
     }
 
     private final class Wire implements Transport {

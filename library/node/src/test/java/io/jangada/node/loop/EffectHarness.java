@@ -7,6 +7,7 @@ import io.jangada.api.spi.Transport;
 import io.jangada.core.Raft;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.config.RaftConfig;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.Message;
 import io.jangada.core.model.Entry;
 import io.jangada.core.model.LogPosition;
@@ -39,6 +40,7 @@ import io.jangada.node.thread.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** The workers of a node without its loop: they carry out effects that a test creates itself. */
 public final class EffectHarness {
@@ -68,6 +70,13 @@ public final class EffectHarness {
         StartState recovery = StartState.of(storage.recovered(), snapshots.newest(), new LogPosition(0, 0));
         Raft raft = Raft.start(config.raft(), recovery.recovered(), 1, nowNanos);
         status = raft.status();
+        // The core must know the terms of the entries that tests commit. The applier reads them from the storage.
+        List<Entry> terms = LongStream.rangeClosed(1, 20)
+                .mapToObj(index -> Entry.noOp(index, 1))
+                .toList();
+        raft.receive(new AppendRequest(NodeId.of(2), SELF, 1, 0, 0, terms, 0), nowNanos, new Effects());
+        raft.step(new Event.Persisted(1), nowNanos, new Effects());
+        raft.releaseDurableEntries();
         Observers observers = new Observers(Runnable::run);
         Meters meters = new Meters(ports.clock(), null);
         SnapshotWorker writer = new SnapshotWorker(snapshots, inbox, observers, meters);

@@ -80,16 +80,16 @@ class OpenChangesTest {
     }
 
     private List<Request.AppliedChange> committed(long index, Membership membership, long term) {
-        return changes.committed(new MembershipAt(index, membership), Math.max(index, 10), term);
+        return changes.committed(new MembershipAt(index, membership), Math.max(index, 10), at -> term);
     }
 
     @Test
     void aSimpleChangeIsFinishedWhenItsEntryIsApplied() {
         GroupOperation.Change change = appendedAt10(new MembershipStep.AddLearner(C, MemberInfo.UNKNOWN));
-        assertThat(changes.awaits(9)).isFalse();
-        assertThat(changes.awaits(10)).isTrue();
+        assertThat(changes.committed(new MembershipAt(1, promotingC()), 9, at -> 4))
+                .isEmpty();
         MembershipAt after = new MembershipAt(10, membership(List.of(A, B), List.of(C), List.of()));
-        List<Request.AppliedChange> finished = changes.committed(after, 10, 4);
+        List<Request.AppliedChange> finished = changes.committed(after, 10, at -> 4);
         assertThat(finished).hasSize(1);
         assertThat(finished.get(0).readIndex).isEqualTo(10);
         assertThat(change.future).isNotDone();
@@ -153,19 +153,30 @@ class OpenChangesTest {
     }
 
     @Test
-    void anEntryOfAnotherTermAtTheSameIndexLeavesTheOutcomeUnknown() {
+    void aChangeWhoseEntryIsReplacedIsSubmittedAgain() {
         GroupOperation.Change change = appendedAt10(addVoterC());
         assertThat(committed(10, promotingC(), 5)).isEmpty();
-        assertThat(Outcome.failureOf(change.future)).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(changes.expire(status(5, B), nowNanos)).containsExactly(change);
     }
 
     @Test
-    void leadershipLostBeforeTheCommitLeavesTheOutcomeUnknown() {
-        GroupOperation.Change change = appendedAt10(addVoterC());
+    void aChangeThatTheNextLeaderCommitsSucceeds() {
+        appendedAt10(new MembershipStep.AddLearner(C, MemberInfo.UNKNOWN));
         assertThat(changes.leadershipChanged(status(5, B))).isEmpty();
-        assertThat(Outcome.failureOf(change.future))
-                .isInstanceOfSatisfying(OutcomeUnknownException.class, unknown -> assertThat(unknown.safeToRetry())
-                        .isFalse());
+        assertThat(changes.committed(new MembershipAt(10, promotingC()), 11, at -> at == 10 ? 4 : 5))
+                .hasSize(1);
+    }
+
+    @Test
+    void anUnansweredChangeIsRepeatedOnlyIfNoMembershipHasFollowedIt() {
+        GroupOperation.Change change = submitted(addVoterC());
+        change.committedBefore = 5;
+        committed(5, promotingC(), 5);
+        assertThat(changes.expire(status(5, B), nowNanos)).containsExactly(change);
+
+        change.submitted(5, nowNanos);
+        committed(6, promotingC(), 6);
+        assertThat(Outcome.failureOf(change.future)).isInstanceOf(OutcomeUnknownException.class);
     }
 
     @Test

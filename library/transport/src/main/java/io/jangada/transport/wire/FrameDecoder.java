@@ -168,13 +168,7 @@ public final class FrameDecoder {
             case APPEND_RESPONSE -> appendResponse(term, body);
             case HEARTBEAT_REQUEST -> new HeartbeatRequest(from, to, term, body.getLong(), index(body));
             case HEARTBEAT_RESPONSE ->
-                new HeartbeatResponse(
-                        from,
-                        to,
-                        term,
-                        body.getLong(),
-                        index(body),
-                        body.remaining() < Long.BYTES ? -1 : body.getLong());
+                new HeartbeatResponse(from, to, term, body.getLong(), index(body), optional(body), optional(body));
             case READ_INDEX_REQUEST -> new ReadIndexRequest(from, to, term, body.getLong());
             case READ_INDEX_RESPONSE -> new ReadIndexResponse(from, to, term, body.getLong(), flag(body), index(body));
             case FORWARD_REQUEST -> new ForwardRequest(from, to, term, body.getLong(), bytes("command", body, 0));
@@ -246,6 +240,10 @@ public final class FrameDecoder {
         return constants[code];
     }
 
+    private static long optional(ByteBuffer body) {
+        return body.remaining() < Long.BYTES ? -1 : body.getLong();
+    }
+
     private AppendRequest appendRequest(long term, ByteBuffer body) throws MalformedFrameException {
         long prevLogIndex = index(body);
         long prevLogTerm = term(body);
@@ -256,6 +254,12 @@ public final class FrameDecoder {
         }
         if (entries.length > 0 && entries[0].index() != prevLogIndex + 1) {
             throw discontiguous("append", entries[0].index(), prevLogIndex + 1);
+        }
+        if (body.remaining() / Long.BYTES >= entries.length) {
+            for (int i = 0; i < entries.length; i++) {
+                Entry entry = entries[i];
+                entries[i] = new Entry(entry.index(), entry.term(), entry.type(), entry.payload(), body.getLong());
+            }
         }
         return new AppendRequest(from, to, term, prevLogIndex, prevLogTerm, Arrays.asList(entries), leaderCommit);
     }

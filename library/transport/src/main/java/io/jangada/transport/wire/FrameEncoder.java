@@ -193,6 +193,11 @@ public final class FrameEncoder implements MessageHandler {
         target.putLong(message.prevLogTerm());
         target.putLong(message.leaderCommit());
         putEntries(message.entries());
+        if (extensible) {
+            for (Entry entry : message.entries()) {
+                target.putLong(entry.origin());
+            }
+        }
     }
 
     @Override
@@ -216,6 +221,7 @@ public final class FrameEncoder implements MessageHandler {
         target.putLong(message.lastLogIndex());
         if (extensible) {
             target.putLong(message.appliedIndex());
+            target.putLong(message.delayNanos());
         }
     }
 

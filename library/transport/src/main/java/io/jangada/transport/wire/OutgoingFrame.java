@@ -192,7 +192,8 @@ public final class OutgoingFrame implements MessageHandler {
 
     @Override
     public void onAppendRequest(AppendRequest message) {
-        is(MessageType.APPEND_REQUEST, sizeOf(message.entries()));
+        long origins = extensible ? (long) Long.BYTES * message.entries().size() : 0;
+        is(MessageType.APPEND_REQUEST, sizeOf(message.entries()) + origins);
     }
 
     private static long sizeOf(List<Entry> entries) {
@@ -215,7 +216,7 @@ public final class OutgoingFrame implements MessageHandler {
 
     @Override
     public void onHeartbeatResponse(HeartbeatResponse message) {
-        is(MessageType.HEARTBEAT_RESPONSE, extensible ? Long.BYTES : 0);
+        is(MessageType.HEARTBEAT_RESPONSE, extensible ? 2 * Long.BYTES : 0);
     }
 
     @Override

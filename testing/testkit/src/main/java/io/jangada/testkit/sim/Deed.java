@@ -116,6 +116,10 @@ public enum Deed {
     OLDER_PEER,
     /** A node has restarted with a newer version. */
     UPGRADE,
+    /** A transport has reported a stopped peer as unreachable. */
+    REPORTED_DEAD,
+    /** A transport has reported a running peer as unreachable. */
+    WRONGLY_REPORTED_DEAD,
     /** A commit notice has waited for the next message. */
     NOTICE_DELAYED,
     /** A node has stopped because a write to its full disk failed. */

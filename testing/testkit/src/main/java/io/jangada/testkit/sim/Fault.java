@@ -44,7 +44,10 @@ public enum Fault {
     CLOCK_DRIFT,
     /** All nodes lose power at the same time, while they write their logs. */
     CRASH_ALL_IN_WRITE,
-    /** The transport reports that it has dropped a message, because it has no connection or a full queue. */
+    /**
+     * The transport reports that it has dropped a message, because it has no connection or a full queue. It also
+     * reports unreachable peers, not always correctly.
+     */
     NOT_SENT,
     /** Another program fills a disk: below the reserve, or so far that writes fail. On hosts, syncs fail too. */
     FULL_DISK,

@@ -92,6 +92,13 @@ public final class Worlds {
                         .terms(2)
                         .allow(1, "timeout 2", "timeout 3")
                         .allow(more, RESTART),
+                // Reports that the leader is dead can be right, wrong or missing.
+                new World("election-unreachable", "3")
+                        .after("elect 1", "propose 1 a", "work 1")
+                        .terms(2)
+                        .allow(1, "unreachable 2 1")
+                        .allow(1, "unreachable 3 1")
+                        .allow(more, restart(1)),
                 // Figure 8: nodes 1 and 3 have different entries at index 2. Each append has one entry.
                 new World("election-old-term", "3 append=64")
                         .after("elect 1", "cut AppendRequest", "propose 1 a", "settle", "clock 2s", "elect 3")
@@ -192,6 +199,17 @@ public final class Worlds {
                         .allow(2, TIME_PASSES)
                         .allow(1, "lease-read 1")
                         .allow(more, restart(2)),
+                new World("reads-lease-unreachable", "3 lease")
+                        .after("clock 3s", "elect 1")
+                        .terms(2)
+                        .allow(2, "unreachable 2 1", "unreachable 3 1")
+                        .allow(1, "lease-read 1")
+                        .allow(more, TIME_PASSES),
+                // Wrong reports depose the leader, while the request of an earlier read is in transit.
+                new World("reads-follower", "3 learners=4")
+                        .after("elect 1", "read 2", "unreachable 2 1", "unreachable 3 1")
+                        .terms(2)
+                        .allow(1, "read 1", "read 2", "read 4"),
                 // Node 3 has never heard the leader, so it can stand during the lease.
                 new World("reads-restart", "3 lease")
                         .after("clock 3s", "cut 3", "elect 1", "heal")
@@ -206,7 +224,7 @@ public final class Worlds {
                         .terms(2)
                         .rounds(2 + more)
                         .allow(1, "propose 2 a")
-                        .allow(1 + more, "read 1"),
+                        .allow(1 + more, "read 1", "read 4"),
                 // The leader removes itself, so that the other node is the only voter.
                 new World("reads-only-voter", "2 lease")
                         .after("clock 3s", "elect 1", "change 1 remove 1", "work 1")

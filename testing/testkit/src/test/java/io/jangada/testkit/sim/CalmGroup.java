@@ -64,6 +64,10 @@ final class CalmGroup {
         long heartbeat = chance.between(20, 100);
         long shortest = heartbeat * chance.between(5, 10);
         Timing timing = Timing.ofMillis(heartbeat, shortest, shortest * chance.between(18, 25) / 10);
+        if (failure == LastingFailure.LIMPING_LEADER || failure == LastingFailure.ALL_LIMP) {
+            // The pauses must be shorter than an election timeout.
+            timing = Timing.DEFAULT;
+        }
         FaultPlan.NetworkWeather network =
                 new FaultPlan.NetworkWeather(MILLI / 10, chance.between(MILLI / 50, 2 * MILLI), 0, 0, 0, 1);
         FaultPlan.DiskWeather disk =

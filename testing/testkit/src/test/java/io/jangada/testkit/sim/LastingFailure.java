@@ -61,13 +61,21 @@ enum LastingFailure {
     /** Followers are paused within their turns, and receive reads of limited age during the pauses. */
     PAUSED_READERS,
     /** The leader loses its majority during a restore, and receives reads. */
-    ISOLATION_IN_A_RESTORE;
+    ISOLATION_IN_A_RESTORE,
+    /** The process of the leader ends while commands are in flight, and most followers notice it. */
+    KILLED_LEADER,
+    /** Two followers repeatedly lose their connections, and report the leader as dead. */
+    WRONG_REPORTS,
+    /** The process of the leader, which has the highest priority, is paused most of the time. */
+    LIMPING_LEADER,
+    /** All processes are paused most of the time. */
+    ALL_LIMP;
 
     /** Returns the faults that the nodes and the checkers must expect. */
     Set<Fault> faults() {
         return switch (this) {
             case FULL_DISK -> Set.of(Fault.FULL_DISK);
-            case SIMULTANEOUS_TIMEOUTS -> Set.of(Fault.PAUSE);
+            case SIMULTANEOUS_TIMEOUTS, LIMPING_LEADER, ALL_LIMP -> Set.of(Fault.PAUSE);
             case HUNG_STATE_MACHINE, HUNG_LEADER, PAUSED_READERS -> Set.of(Fault.PAUSE_IN_TURN);
             default -> Set.of();
         };
@@ -161,6 +169,9 @@ enum LastingFailure {
             case TWO_SLOW_TRANSFERS -> state::transferSlowly;
             case PAUSED_READERS -> state::pauseReaders;
             case ISOLATION_IN_A_RESTORE -> state::isolateInRestore;
+            case KILLED_LEADER -> new LeaderFailures(group)::kill;
+            case WRONG_REPORTS -> new LeaderFailures(group)::reportWrongly;
+            case LIMPING_LEADER, ALL_LIMP -> () -> new LeaderFailures(group).limp(this == ALL_LIMP);
         };
     }
 }

@@ -13,6 +13,8 @@ import io.jangada.testkit.sim.world.SimWorld;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class SteadyClients {
     private final int payloadBytes;
     private final Duration requestTimeout;
     private final Map<NodeId, Long> servedAtNanos = new HashMap<>();
+    private final Set<NodeId> failedAt = new TreeSet<>();
     private boolean stopped;
     private boolean measuring;
     private long lastSuccessNanos;
@@ -72,6 +75,8 @@ final class SteadyClients {
                 world.checks().told(world.scheduler().now(), index);
                 servedAtNanos.put(process.id(), world.scheduler().now());
                 endGap();
+            } else if (measuring) {
+                failedAt.add(process.id());
             }
         });
     }
@@ -95,6 +100,11 @@ final class SteadyClients {
     /** Returns whether a command at this node has succeeded after this time. */
     boolean isServed(SimNode node, long sinceNanos) {
         return servedAtNanos.getOrDefault(node.id(), 0L) > sinceNanos;
+    }
+
+    /** Returns whether a command at this node has failed during the measurement. */
+    boolean hasFailed(SimNode node) {
+        return failedAt.contains(node.id());
     }
 
     /** Starts to measure the times without a successful command. */

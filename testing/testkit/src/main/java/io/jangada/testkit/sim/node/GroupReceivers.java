@@ -34,6 +34,10 @@ final class GroupReceivers {
     /** Reports a new connection to all groups, including those that start later. */
     void connected(NodeId peer, Consumer<MessageReceiver> report) {
         connections.put(peer, report);
+        forEach(report);
+    }
+
+    void forEach(Consumer<MessageReceiver> report) {
         byGroup.values().forEach(report);
     }
 }

@@ -64,6 +64,7 @@ public final class SimNetwork {
 
     private final SimWorld world;
     private final SimRandom chance;
+    private final SimRandom reports;
     private final LeasePromises leases;
     private final int nodeCount;
     private final List<Link> links = new ArrayList<>();
@@ -79,6 +80,7 @@ public final class SimNetwork {
     public SimNetwork(SimWorld world, List<NodeId> nodes) {
         this.world = world;
         this.chance = world.chance().fork("network");
+        this.reports = world.chance().fork("reports");
         this.leases = new LeasePromises(Plans.leaseNanos(world.plan()));
         this.nodeCount = nodes.size();
         for (int i = 0; i < nodeCount * nodeCount; i++) {
@@ -137,6 +139,27 @@ public final class SimNetwork {
     void detach(NodeId node) {
         receivers.remove(node);
         attachments.remove(node);
+        receivers.keySet().forEach(peer -> mayReportUnreachable(peer, node));
+    }
+
+    /** Reports can be missing, late, or wrong: after a failed link or a broken connection, the peer still runs. */
+    private void mayReportUnreachable(NodeId node, NodeId peer) {
+        if (world.plan().has(Fault.NOT_SENT) && !calm && reports.chance(0.8)) {
+            world.scheduler()
+                    .after(
+                            reports.exponential(world.plan().timing().heartbeatIntervalNanos()),
+                            () -> reportUnreachable(node, peer));
+        }
+    }
+
+    /** Reports to a node that a peer seems to be dead. */
+    public void reportUnreachable(NodeId node, NodeId peer) {
+        GroupReceivers groups = receivers.get(node);
+        if (groups != null && world.roster().versionOf(node) == AnnouncedVersion.CURRENT) {
+            world.stats().deed(receivers.containsKey(peer) ? Deed.WRONGLY_REPORTED_DEAD : Deed.REPORTED_DEAD);
+            world.trace().on(node, peer.value(), () -> peer + " is unreachable");
+            groups.forEach(receiver -> receiver.peerUnreachable(peer));
+        }
     }
 
     /** Ends all losses, duplicates and long delays. Failed links remain until {@link #heal}. */
@@ -153,6 +176,7 @@ public final class SimNetwork {
 
     public void cut(NodeId from, NodeId to) {
         link(from, to).cut = true;
+        mayReportUnreachable(to, from);
     }
 
     /** Passes each message that enters a link to this rule, and loses those that the rule selects. */
@@ -187,6 +211,7 @@ public final class SimNetwork {
      * Breaks the connections between two nodes. New ones are open a little later, unless the link has failed by then.
      */
     public void reconnect(NodeId one, NodeId other) {
+        mayReportUnreachable(one, other);
         for (Link link : List.of(link(one, other), link(other, one))) {
             link.connection++;
             link.closed = true;
@@ -397,7 +422,7 @@ public final class SimNetwork {
         if (isChecked(group)) {
             world.checks().received(message);
         }
-        receiver.receive(message);
+        receiver.receive(version.min(world.roster().versionOf(message.from())).carry(message));
         return true;
     }
 

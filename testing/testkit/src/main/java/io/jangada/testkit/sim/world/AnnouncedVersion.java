@@ -5,6 +5,7 @@ import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ChangeRequest;
 import io.jangada.core.message.ChangeResponse;
 import io.jangada.core.message.ExtensionMessage;
+import io.jangada.core.message.HeartbeatResponse;
 import io.jangada.core.message.Message;
 import io.jangada.core.message.RepairResponse;
 import io.jangada.core.message.SnapshotRequest;
@@ -74,6 +75,27 @@ public enum AnnouncedVersion {
                     case CURRENT -> Set.of(PeerFeature.values());
                 };
         receiver.peerConnected(peer, incarnation, features);
+    }
+
+    /** Returns a message without the origins and delays, unless this version knows those fields. */
+    public Message carry(Message message) {
+        if (this != CURRENT && message instanceof AppendRequest append) {
+            List<Entry> entries = append.entries().stream()
+                    .map(entry -> new Entry(entry.index(), entry.term(), entry.type(), entry.payload()))
+                    .toList();
+            return new AppendRequest(
+                    append.from(),
+                    append.to(),
+                    append.term(),
+                    append.prevLogIndex(),
+                    append.prevLogTerm(),
+                    entries,
+                    append.leaderCommit());
+        } else if (this != CURRENT && message instanceof HeartbeatResponse full) {
+            return new HeartbeatResponse(
+                    full.from(), full.to(), full.term(), full.round(), full.lastLogIndex(), full.appliedIndex());
+        }
+        return message;
     }
 
     /** Returns whether this version can decode the message. */

@@ -16,6 +16,7 @@ import io.jangada.testkit.sim.Scheduler;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,8 +26,8 @@ import java.util.TreeSet;
 
 /**
  * Checks each read that a leader confirms against the responses of the voters (§8, thesis §6.4). A majority of each
- * part of a membership must have answered a heartbeat since the read began. For a lease, that majority must still have
- * been bound by a response.
+ * part of a membership must have answered a heartbeat since the read began, or requested that read in this term. For a
+ * lease, that majority must still have been bound by a response.
  */
 public final class ReadQuorums {
     private record Follower(NodeId leader, long term, NodeId node) {}
@@ -45,6 +46,7 @@ public final class ReadQuorums {
     private final Map<Follower, Long> heartbeatAtNanos = new HashMap<>();
     private final Map<Follower, Long> responseAtNanos = new HashMap<>();
     private final Map<Request, Long> askedAtNanos = new HashMap<>();
+    private final Set<ReadIndexRequest> requests = new HashSet<>();
     private final Set<NodeId> nodes = new TreeSet<>();
 
     /** The memberships of each node, by the time at which it has first reported them. */
@@ -72,10 +74,15 @@ public final class ReadQuorums {
             }
         } else if (message instanceof ReadIndexRequest request && request.term() > 0) {
             askedAtNanos.putIfAbsent(new Request(request.from(), request.requestId()), scheduler.now());
+            requests.add(request);
         } else if (message instanceof ReadIndexResponse response && response.confirmed()) {
             Long askedNanos = askedAtNanos.get(new Request(response.to(), response.requestId()));
             if (askedNanos != null) {
                 confirmed(response.from(), response.term(), askedNanos, false);
+                if (requests.contains(
+                        new ReadIndexRequest(response.to(), response.from(), response.term(), response.requestId()))) {
+                    unchecked.get(unchecked.size() - 1).followers().add(response.to());
+                }
             }
         }
     }

@@ -1,0 +1,182 @@
+package io.jangada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.api.error.NotLeaderException;
+import io.jangada.api.error.OutcomeUnknownException;
+import io.jangada.core.config.Limits;
+import io.jangada.core.message.AppendRequest;
+import io.jangada.core.message.Message;
+import io.jangada.core.model.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Commands during a change of the leader. */
+class FailoverTest {
+    private final Group group = new Group(3, true);
+    private final LocalNode<String> leader = group.elect();
+    private final LocalNode<String> one = group.node(idOf(leader).value() % 3 + 1);
+    private final LocalNode<String> other = group.node(idOf(one).value() % 3 + 1);
+
+    private static NodeId idOf(LocalNode<String> node) {
+        return node.status().raft().self();
+    }
+
+    private static List<byte[]> commands(String... texts) {
+        return Arrays.stream(texts).map(Group::bytes).toList();
+    }
+
+    /** No time passes, so no timeout helps. */
+    private void loseLeader() {
+        group.cutOff.add(idOf(leader));
+        group.receivers.values().forEach(receiver -> receiver.peerUnreachable(idOf(leader)));
+        group.settle();
+    }
+
+    private List<String> applied() {
+        return group.machine(idOf(one)).applied;
+    }
+
+    /** Proposes equal commands at both followers. Only the first is appended, and only the other follower gets it. */
+    private List<CompletableFuture<String>> equalCommands() {
+        group.lost = message -> message.term() == 1
+                && (message.to().equals(idOf(one)) || message.from().equals(idOf(other)));
+        List<CompletableFuture<String>> results =
+                List.of(one.propose(Group.bytes("a")), other.propose(Group.bytes("a")));
+        group.settle();
+        return results;
+    }
+
+    @Test
+    void equalCommandsOfTwoNodesTakeEffectOnceEach() {
+        List<CompletableFuture<String>> results = equalCommands();
+        loseLeader();
+        assertThat(results.get(0)).isCompletedWithValue("a#1");
+        assertThat(results.get(1)).isCompletedWithValue("a#2");
+    }
+
+    @Test
+    void withoutOriginsOnlyACommandThatEqualsAnEntryIsUnknown() {
+        group.withoutOrigins = message -> true;
+        CompletableFuture<String> different = other.propose(Group.bytes("b"));
+        List<CompletableFuture<String>> results = equalCommands();
+        loseLeader();
+        results.forEach(result -> assertThat(Outcome.failureOf(result)).isInstanceOf(OutcomeUnknownException.class));
+        assertThat(different).isCompletedWithValue("b#2");
+    }
+
+    @Test
+    void laterCommandsDoNotOvertakeALostOne() {
+        group.pass(100);
+        group.cutOff.add(idOf(leader));
+        one.proposeAll(commands("a", "b"));
+        other.proposeAll(commands("x", "y"));
+        group.settle();
+        group.notSent = message -> message.to().equals(idOf(leader));
+        one.propose(Group.bytes("c"));
+        other.propose(Group.bytes("z"));
+        loseLeader();
+        assertThat(applied()).hasSize(6).containsSubsequence("a", "b", "c").containsSubsequence("x", "y", "z");
+    }
+
+    @Test
+    void aDeposedLeaderRepeatsItsCommandsUnlessItHasReportedTheirPosition() {
+        loseLeader();
+        CompletableFuture<String> located = leader.propose(Group.bytes("x"), position -> {});
+        List<CompletableFuture<String>> batch = leader.proposeAll(commands("a", "b"));
+        group.settle();
+        group.cutOff.clear();
+        group.pass(200);
+        assertThat(Outcome.failureOf(located)).isInstanceOf(NotLeaderException.class);
+        assertThat(batch.get(1)).isCompletedWithValue("b#2");
+        assertThat(applied()).containsExactly("a", "b");
+    }
+
+    @Test
+    void theLostRestOfALeadersBatchFailsWithoutEffect() {
+        String large = "a".repeat(Limits.DEFAULT.maxAppendBytes() * 2 / 3);
+        long before = leader.status().raft().lastIndex();
+        group.lost = message ->
+                message instanceof AppendRequest append && append.term() == 1 && append.prevLogIndex() > before;
+        List<CompletableFuture<String>> batch = leader.proposeAll(commands(large, large, "c"));
+        group.settle();
+        loseLeader();
+        group.cutOff.clear();
+        group.pass(200);
+        assertThat(applied()).hasSize(1);
+        assertThat(Outcome.failureOf(batch.get(2))).isInstanceOf(NotLeaderException.class);
+    }
+
+    @Test
+    void aSnapshotHidesWhetherAnUnansweredCommandTookEffect() {
+        group.lost = message -> message.to().equals(idOf(one));
+        CompletableFuture<String> hidden = one.propose(Group.bytes("a"));
+        group.settle();
+        leader.proposeAll(Collections.nCopies(30, Group.bytes("b")));
+        group.settle();
+        other.takeSnapshot();
+        group.settle();
+        group.lost = message -> false;
+        loseLeader();
+        group.pass(1_000);
+        assertThat(applied()).containsOnlyOnce("a");
+        assertThat(Outcome.failureOf(hidden)).isInstanceOf(OutcomeUnknownException.class);
+    }
+
+    /** Draws lost and late messages, wrong and missing reports, and in odd seeds missing origins. */
+    @Test
+    void equalCommandsAreCountedExactlyInRandomSchedules() {
+        long from = Long.getLong("sim.from", 1);
+        LongStream.range(from, from + Long.getLong("sim.count", 40)).forEach(FailoverTest::countEqualCommands);
+    }
+
+    private static void countEqualCommands(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Group nodes = new Group(random.nextBoolean() ? 3 : 5, true);
+        nodes.elect();
+        nodes.withoutOrigins = message -> seed % 2 == 1 && random.nextInt(4) == 0;
+        List<Message> late = new ArrayList<>();
+        nodes.lost = message -> random.nextInt(3) == 0 && late.add(message) && random.nextBoolean();
+        List<CompletableFuture<String>> results = new ArrayList<>();
+        for (int step = 0; step < 150; step++) {
+            LocalNode<String> node = nodes.node(1 + random.nextInt(nodes.nodes.size()));
+            results.add(node.propose(Group.bytes("a"), Duration.ofHours(1)));
+            NodeId suspect = node.status().raft().leader();
+            if (random.nextInt(5) == 0) {
+                nodes.cutOff.clear();
+                nodes.cutOff.add(random.nextBoolean() ? suspect : NodeId.NONE);
+                nodes.receivers.values().stream()
+                        .filter(any -> random.nextInt(8) > 0)
+                        .forEach(receiver -> receiver.peerUnreachable(suspect));
+            }
+            late.stream().filter(any -> random.nextInt(late.size()) < 3).forEach(nodes::redeliver);
+            nodes.pass(10L * random.nextInt(3));
+        }
+        nodes.lost = message -> false;
+        nodes.cutOff.clear();
+        nodes.pass(1_000);
+        // The next term decides the requests that were lost in the last one.
+        nodes.elect().stepDown();
+        nodes.pass(3_000);
+
+        assertThat(results).as("seed %d", seed).allMatch(CompletableFuture::isDone);
+        List<String> answers = results.stream()
+                .filter(result -> !result.isCompletedExceptionally())
+                .map(CompletableFuture::join)
+                .toList();
+        assertThat(answers)
+                .as("seed %d", seed)
+                .doesNotHaveDuplicates()
+                .hasSizeGreaterThanOrEqualTo(seed % 2 == 0 ? results.size() : 1);
+        assertThat(nodes.machine(NodeId.of(1)).applied)
+                .as("seed %d", seed)
+                .hasSizeBetween(answers.size(), results.size());
+    }
+}
