@@ -46,8 +46,8 @@ public interface RaftNode<R> extends AutoCloseable {
      * {@link #read} on this node therefore includes it. A follower forwards the command to the leader.
      *
      * <p>The future fails with an {@link io.jangada.api.error.OutcomeUnknownException} if the command could still take
-     * effect, for example after a loss of the leader. Repeat it only if it may take effect twice, or use
-     * {@code io.jangada.session.Session}.
+     * effect, for example after its timeout. A change of the leader alone rarely causes that. Repeat it only if it may
+     * take effect twice, or use {@code io.jangada.session.Session}.
      *
      * @param command the bytes for {@link StateMachine#apply}, which are copied
      */
@@ -67,7 +67,8 @@ public interface RaftNode<R> extends AutoCloseable {
      * Replicates a command, as {@link #propose(byte[])} does, and reports its position in the leader's log.
      *
      * <p>The position is known long before the command is committed. The command takes effect if and only if the entry
-     * that is applied at this index has this term.
+     * that is applied at this index has this term. So the node does not propose it again if a later leader replaces
+     * that entry.
      *
      * @param appended called at most once, on a thread of the node; must not block. It is not called if the command is
      *     rejected, or if its outcome becomes unknown before its position is known

@@ -63,8 +63,8 @@ final class EarlyPreVote {
         }
         Comparator<NodeId> order = Comparator.comparing((NodeId node) -> !context.draining.contains(node))
                 .thenComparingInt(node -> context.membership().infoOf(node).priority())
-                // The identity spreads the groups of a dead host over the other hosts.
-                .thenComparingLong(node -> node.value() ^ context.membership().identity());
+                // The position spreads the groups of a dead host over the other hosts.
+                .thenComparingLong(node -> node.value() ^ (last.index() + last.term()));
         return order.compare(rival.from(), context.self()) > 0;
     }
 

@@ -393,6 +393,9 @@ class LeaderPlacementTest {
         groupCount = 1_000;
         VirtualHosts.ALL.forEach(host -> groups().forEach(group -> hosts.start(host, group)));
         hosts.pass(3_000);
+        groups().filter(group -> group % 2 == 0)
+                .forEach(group -> hosts.node(1, group).propose(Group.bytes("a")));
+        hosts.pass(1_000);
         long lost = counts().get(0);
         long terms = terms();
         hosts.groupMessages = 0;
