@@ -268,4 +268,33 @@ class OutgoingConnectionTest {
             reader.shutdownNow();
         }
     }
+
+    @Test
+    void aPeerSeemsDeadOnlyWithoutConnectionsInBothDirections() throws Exception {
+        try (TcpTransport node = start();
+                RawPeer incoming = RawPeer.connect(node.localAddress())) {
+            incoming.send(new Greeting(0, Net.CLUSTER, N2, N1, 0, "").encode());
+            incoming.readExactly(GreetingAnswer.MIN_BYTES);
+            connectAndReset();
+            // As during the restart of a proxy, one attempt fails.
+            accept().close();
+            connectAndReset();
+            try (RawPeer last = accept()) {
+                assertThat(receiver.unreachable).isEmpty();
+                last.send(new GreetingAnswer(3, 0, 0, "").encode());
+                assertThat(receiver.nextConnected()).isEqualTo(N2);
+                incoming.sendAndFinish(new byte[0]);
+                incoming.awaitEnd();
+                server.close();
+            }
+            assertThat(receiver.unreachable.take()).isEqualTo(N2);
+        }
+    }
+
+    private void connectAndReset() throws Exception {
+        try (RawPeer peer = accept()) {
+            peer.send(new GreetingAnswer(3, 0, 0, "").encode());
+            assertThat(receiver.nextConnected()).isEqualTo(N2);
+        }
+    }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A receiver that keeps all messages and connections for a test. */
 final class Recorder implements MessageReceiver {
+    final BlockingQueue<NodeId> unreachable = new LinkedBlockingQueue<>();
     private final BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
     private final BlockingQueue<Connected> connected = new LinkedBlockingQueue<>();
 
@@ -94,5 +95,10 @@ final class Recorder implements MessageReceiver {
             throw new AssertionError("no " + what + " within 10 s");
         }
         return value;
+    }
+
+    @Override
+    public void peerUnreachable(NodeId peer) {
+        unreachable.add(peer);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.api.GroupId;
+import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.ExtensionMessage;
 import io.jangada.core.message.FoundingQuery;
 import io.jangada.core.message.FoundingReport;
@@ -20,6 +21,8 @@ import io.jangada.core.message.RemovalReport.Source;
 import io.jangada.core.message.ReplicaMessage;
 import io.jangada.core.message.ReplicaNotice;
 import io.jangada.core.message.TransferNotice;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipCodec;
@@ -113,12 +116,27 @@ class ExtensibleFrameTest {
     }
 
     @Test
-    void onlyAnExtensibleFrameHasTheAppliedIndex() throws Exception {
-        Message response = new HeartbeatResponse(A, B, 3, 1, 9, 7);
+    void onlyAnExtensibleFrameHasTheOrigins() throws Exception {
+        Message append = new AppendRequest(
+                A, B, 3, 0, 0, List.of(Entry.noOp(1, 3), new Entry(2, 3, EntryType.COMMAND, new byte[1], -7)), 0);
+
+        assertThat(((AppendRequest) decode(encode(append)).get(0)).entries())
+                .map(Entry::origin)
+                .containsExactly(0L, -7L);
+        assertThat(((AppendRequest) decode(Frames.encode(GroupId.FIRST, append)).get(0)).entries())
+                .map(Entry::origin)
+                .containsExactly(0L, 0L);
+    }
+
+    @Test
+    void onlyAnExtensibleFrameHasTheAppliedIndexAndTheDelay() throws Exception {
+        Message response = new HeartbeatResponse(A, B, 3, 1, 9, 7, 5);
         Message withoutIndex = new HeartbeatResponse(A, B, 3, 1, 9);
         String base = "0000000000000001 0000000000000009";
 
-        assertThat(encode(response)).isEqualTo(batch(22, part(8, 3, hex(base + "0000000000000007"))));
+        assertThat(encode(response)).isEqualTo(batch(22, part(8, 3, hex(base + "0000000000000007 0000000000000005"))));
+        assertThat(decode(batch(22, part(8, 3, hex(base + "0000000000000007")))))
+                .containsExactly(new HeartbeatResponse(A, B, 3, 1, 9, 7));
         assertThat(decode(encode(response))).containsExactly(response);
         assertThat(decode(batch(22, part(8, 3, hex(base))))).containsExactly(withoutIndex);
         assertThat(decode(Frames.encode(GroupId.FIRST, response))).containsExactly(withoutIndex);
