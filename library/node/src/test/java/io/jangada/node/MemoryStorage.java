@@ -99,7 +99,9 @@ public final class MemoryStorage implements Storage {
             entries.subList((int) (batch.truncateAfter() - baseIndex), entries.size())
                     .clear();
         }
-        entries.addAll(batch.entries());
+        // A real log stores no origins.
+        batch.entries()
+                .forEach(entry -> entries.add(new Entry(entry.index(), entry.term(), entry.type(), entry.payload())));
         Promised remembered = batch.promised();
         promised = remembered == null ? promised : remembered;
         if (batch.salvage() == WriteBatch.SalvageFate.ADOPT) {

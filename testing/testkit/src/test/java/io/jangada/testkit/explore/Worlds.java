@@ -56,6 +56,7 @@ public final class Worlds {
         worlds.addAll(joint(more));
         worlds.addAll(snapshots(more));
         worlds.addAll(reads(more));
+        worlds.addAll(readsInFailover(more));
         worlds.addAll(transfer(more));
         worlds.addAll(witness(more));
         worlds.addAll(repair(more));
@@ -233,6 +234,22 @@ public final class Worlds {
                         .allow(1, "lease-read 1")
                         .allow(1, restart(2))
                         .allow(1 + more, TIME_PASSES));
+    }
+
+    private static List<World> readsInFailover(int more) {
+        return List.of(
+                // A heartbeat can start a lease between an early pre-vote and its election.
+                new World("reads-lease-after-report", "3 lease")
+                        .after("clock 3s", "elect 1", "clock 2s", "unreachable 2 1", "unreachable 3 1", "tick 1")
+                        .terms(2)
+                        .allow(1 + more, "lease-read 1"),
+                // The new leader does not know that the previous one has committed the command.
+                new World("reads-unknown-commit", "3")
+                        .after("elect 1", "cut CommitNotice", "propose 1 a", "settle", "clock 2 2s", "clock 3 2s")
+                        .after("cut 1", "cut AppendResponse", "elect 2", "heal")
+                        .terms(2)
+                        .rounds(1 + more)
+                        .allow(1, "read 3"));
     }
 
     private static List<World> transfer(int more) {

@@ -69,7 +69,9 @@ enum LastingFailure {
     /** The process of the leader, which has the highest priority, is paused most of the time. */
     LIMPING_LEADER,
     /** All processes are paused most of the time. */
-    ALL_LIMP;
+    ALL_LIMP,
+    /** The leader ends before a follower has its answers. That follower receives its commands in a snapshot. */
+    UNANSWERED_IN_A_SNAPSHOT;
 
     /** Returns the faults that the nodes and the checkers must expect. */
     Set<Fault> faults() {
@@ -170,6 +172,7 @@ enum LastingFailure {
             case PAUSED_READERS -> state::pauseReaders;
             case ISOLATION_IN_A_RESTORE -> state::isolateInRestore;
             case KILLED_LEADER -> new LeaderFailures(group)::kill;
+            case UNANSWERED_IN_A_SNAPSHOT -> new LeaderFailures(group)::killAfterSnapshots;
             case WRONG_REPORTS -> new LeaderFailures(group)::reportWrongly;
             case LIMPING_LEADER, ALL_LIMP -> () -> new LeaderFailures(group).limp(this == ALL_LIMP);
         };

@@ -1,5 +1,6 @@
 package io.jangada.testkit.sim;
 
+import io.jangada.api.RaftNode;
 import io.jangada.core.model.MemberInfo;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.testkit.sim.node.SimNode;
@@ -39,6 +40,17 @@ final class LeaderFailures {
             }
         });
         group.after(6, this::requireNoFailedCommand);
+    }
+
+    void killAfterSnapshots() {
+        SimNode leader = group.leader();
+        SimNode follower = group.follower();
+        group.network().cut(leader.id(), follower.id());
+        group.clients().propose(group.processOf(follower));
+        group.afterNanos(group.chance().between(1, 4 * CalmGroup.DELIVERY_NANOS), () -> {
+            leader.crash(true);
+            group.othersThan(leader).forEach(node -> group.call(node, 0, RaftNode::takeSnapshot));
+        });
     }
 
     void reportWrongly() {
