@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.error.NotLeaderException;
 import io.jangada.api.error.OutcomeUnknownException;
-import io.jangada.core.config.Limits;
-import io.jangada.core.message.AppendRequest;
 import io.jangada.core.message.Message;
+import io.jangada.core.message.VoteRequest;
+import io.jangada.core.message.VoteResponse;
+import io.jangada.core.model.MemberInfo;
+import io.jangada.core.model.MembershipChange;
+import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +17,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -87,31 +91,71 @@ class FailoverTest {
     }
 
     @Test
-    void aDeposedLeaderRepeatsItsCommandsUnlessItHasReportedTheirPosition() {
+    void aDeposedLeaderRepeatsItsCommandsUnlessItHasPromisedTheirPositions() {
         loseLeader();
         CompletableFuture<String> located = leader.propose(Group.bytes("x"), position -> {});
-        List<CompletableFuture<String>> batch = leader.proposeAll(commands("a", "b"));
+        List<CompletableFuture<String>> batch = leader.proposeAll(commands("y", "z"));
+        CompletableFuture<String> plain = leader.propose(Group.bytes("a"));
         group.settle();
         group.cutOff.clear();
         group.pass(200);
         assertThat(Outcome.failureOf(located)).isInstanceOf(NotLeaderException.class);
-        assertThat(batch.get(1)).isCompletedWithValue("b#2");
-        assertThat(applied()).containsExactly("a", "b");
+        assertThat(Outcome.failureOf(batch.get(0))).isInstanceOf(NotLeaderException.class);
+        assertThat(plain).isCompletedWithValue("a#1");
+        assertThat(applied()).containsExactly("a");
     }
 
     @Test
-    void theLostRestOfALeadersBatchFailsWithoutEffect() {
-        String large = "a".repeat(Limits.DEFAULT.maxAppendBytes() * 2 / 3);
-        long before = leader.status().raft().lastIndex();
-        group.lost = message ->
-                message instanceof AppendRequest append && append.term() == 1 && append.prevLogIndex() > before;
-        List<CompletableFuture<String>> batch = leader.proposeAll(commands(large, large, "c"));
+    void aLeaderWhoseDiskHangsDoesNotKeepItsCommandsUntilTheirDeadline() {
+        CompletableFuture<String> command = leader.propose(Group.bytes("a"), Duration.ofHours(1));
+        group.paused.add(idOf(leader));
+        for (int i = 0; i < 400; i++) {
+            leader.workers().get(0).runOnce(group.nowNanos);
+            group.pass(10);
+        }
+        assertThat(Outcome.failureOf(command)).hasMessageContaining("disk");
+    }
+
+    @Test
+    void aMembershipChangeWhoseAnswerIsLostSucceeds() {
+        group.lost =
+                message -> message.from().equals(idOf(leader)) && message.to().equals(idOf(one));
+        MembershipStep step = new MembershipStep.AddLearner(NodeId.of(9), MemberInfo.UNKNOWN);
+        CompletableFuture<?> result = one.changeMembership(MembershipChange.of(step), Duration.ofSeconds(30));
         group.settle();
         loseLeader();
-        group.cutOff.clear();
-        group.pass(200);
-        assertThat(applied()).hasSize(1);
-        assertThat(Outcome.failureOf(batch.get(2))).isInstanceOf(NotLeaderException.class);
+        group.pass(100);
+        assertThat(result).isCompleted();
+    }
+
+    /** The times only order the events, so no timeout ends. A vote waits for a sync. */
+    @Test
+    void fiveVotersDoNotSplitTheirVotes() {
+        for (int seed = 0; seed < 50; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            Group nodes = new Group(5, true);
+            NodeId dead = idOf(nodes.elect());
+            nodes.cutOff.add(dead);
+            TreeMap<Double, Runnable> events = new TreeMap<>();
+            nodes.lost = message -> {
+                boolean vote = message instanceof VoteRequest || message instanceof VoteResponse;
+                events.put(
+                        events.firstKey() + (vote ? random.nextDouble(2, 5) : random.nextDouble(0.2, 0.8)),
+                        () -> nodes.redeliver(message));
+                return true;
+            };
+            nodes.receivers
+                    .values()
+                    .forEach(receiver -> events.put(random.nextDouble(5), () -> receiver.peerUnreachable(dead)));
+            for (; !events.isEmpty(); events.pollFirstEntry()) {
+                events.firstEntry().getValue().run();
+                nodes.settle();
+            }
+            assertThat(nodes.nodes.values())
+                    .as("seed %d", seed)
+                    .anyMatch(
+                            node -> node.status().raft().leads() && !idOf(node).equals(dead));
+        }
     }
 
     @Test

@@ -74,9 +74,9 @@ public final class Entry {
     }
 
     /**
-     * Returns a number that identifies the proposal of a command, or 0 if it is unknown. The log does not store it, and
-     * {@link #equals} ignores it. If a transport carries it, a node can distinguish its command from an equal one after
-     * the loss of a leader.
+     * Returns a number that identifies the request that has caused this entry, or 0 if it is unknown. The log does not
+     * store it, and {@link #equals} ignores it. If a transport carries it, a node can distinguish its command from an
+     * equal one after the loss of a leader.
      */
     public long origin() {
         return origin;

@@ -23,6 +23,11 @@ final class EarlyPreVote {
     private final Set<NodeId> rejectedRivals = new TreeSet<>();
     private boolean withdrawn;
 
+    /** The voters whose support the first round still needs. Two rivals could both get a majority, but not all. */
+    private final Set<NodeId> awaited = new TreeSet<>();
+
+    private boolean repeated;
+
     EarlyPreVote(Context context) {
         this.context = context;
     }
@@ -39,8 +44,13 @@ final class EarlyPreVote {
         for (NodeId node : context.others()) {
             if (stands() && !node.equals(leader) && context.membership().isVoter(node)) {
                 context.requestPreVote(node);
+                awaited.add(node);
             }
         }
+        if (repeated) {
+            awaited.clear();
+        }
+        repeated = true;
     }
 
     /** Returns whether this node may support a rival. */
@@ -75,6 +85,7 @@ final class EarlyPreVote {
         }
         tally.count(context.self());
         tally.count(response.from());
-        return tally.isWon(context.membership());
+        awaited.remove(response.from());
+        return awaited.isEmpty() && tally.isWon(context.membership());
     }
 }

@@ -14,6 +14,7 @@ import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
 import io.jangada.core.quorum.Quorum;
 import io.jangada.core.read.HeartbeatRounds;
+import io.jangada.core.replication.Origins;
 import io.jangada.core.replication.Replicator;
 import io.jangada.core.step.Event;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class MembershipChanges {
      * Handles a change that a client of this node has requested. {@code obstacle} is a reason to reject it, or null.
      */
     void begin(Event.ChangeMembership event, @Nullable ChangeRefusal obstacle) {
-        ChangeRefusal refusal = obstacle == null ? begin(event.change()) : obstacle;
+        ChangeRefusal refusal = obstacle == null ? begin(event.change(), 0) : obstacle;
         if (refusal == null) {
             context.out()
                     .appended(event.requestId(), context.memberships.latest().index(), context.term());
@@ -98,7 +99,8 @@ final class MembershipChanges {
         if (!context.forwarded.firstTime(request, request.requestId())) {
             return;
         }
-        ChangeRefusal refusal = obstacle == null ? begin(request.change()) : obstacle;
+        long origin = Origins.of(request.from(), request.requestId());
+        ChangeRefusal refusal = obstacle == null ? begin(request.change(), origin) : obstacle;
         context.out()
                 .send(new ChangeResponse(
                         context.self(),
@@ -110,7 +112,7 @@ final class MembershipChanges {
                         refusal == null ? context.memberships.latest().index() : 0));
     }
 
-    private @Nullable ChangeRefusal begin(MembershipChange change) {
+    private @Nullable ChangeRefusal begin(MembershipChange change, long origin) {
         MembershipAt latest = context.memberships.latest();
         if (!context.hasCommittedInTerm()) {
             return ChangeRefusal.NO_COMMIT_IN_TERM;
@@ -131,7 +133,7 @@ final class MembershipChanges {
         if (refusal == null && !change.force()) {
             refusal = risk(plan.next(), change);
         }
-        if (refusal == null && !append(plan.next())) {
+        if (refusal == null && !append(plan.next(), origin)) {
             refusal = ChangeRefusal.TOO_LARGE;
         }
         return refusal;
@@ -328,13 +330,17 @@ final class MembershipChanges {
         return true;
     }
 
+    private void append(Membership next) {
+        append(next, 0);
+    }
+
     /** Appends a membership. Returns false if it is too large. */
-    private boolean append(Membership next) {
+    private boolean append(Membership next, long origin) {
         Entry entry = Entry.membership(context.log.lastIndex() + 1, context.term(), context.replicas.addTo(next));
         if (entry.payload().length > MAX_BYTES) {
             return false;
         }
-        context.append(entry);
+        context.append(new Entry(entry.index(), entry.term(), entry.type(), entry.payload(), origin));
         states.forget(node -> !next.isLearner(node));
         replicator.membershipChanged(context.memberships.latest(), context.now());
         replicator.sendToAll(context.now(), context.out());

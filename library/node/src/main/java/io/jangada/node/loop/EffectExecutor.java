@@ -146,6 +146,7 @@ public final class EffectExecutor<R> {
         }
         if (write != null) {
             requests.proposals().written(write.entries(), passedToApplier);
+            requests.changes().written(write.entries());
         }
         SnapshotMeta install = effects.install();
         if (install != null && install.index() > passedToApplier) {

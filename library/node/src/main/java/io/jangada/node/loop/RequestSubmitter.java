@@ -80,6 +80,9 @@ final class RequestSubmitter<R> {
      */
     boolean takeAll() {
         if (requests.proposals().awaitsDecision()) {
+            if (disk.status().stall().isThere()) {
+                requests.proposals().diskHangs();
+            }
             submit(requests.decide(loop.raftStatus(), clock.nanoTime()));
         }
         if (!inbox.hasRequests()) {

@@ -5,10 +5,13 @@ import io.jangada.api.error.OutcomeUnknownException;
 import io.jangada.api.error.RaftException;
 import io.jangada.core.RaftStatus;
 import io.jangada.core.model.ChangeRefusal;
+import io.jangada.core.model.Entry;
+import io.jangada.core.model.EntryType;
 import io.jangada.core.model.Membership;
 import io.jangada.core.model.MembershipAt;
 import io.jangada.core.model.MembershipStep;
 import io.jangada.core.model.NodeId;
+import io.jangada.core.replication.Origins;
 import io.jangada.core.step.Effects;
 import io.jangada.core.step.Refusal;
 import io.jangada.node.NodeConfig;
@@ -28,11 +31,13 @@ import java.util.function.Supplier;
 public final class OpenChanges extends RequestTable<GroupOperation.Change> {
     private static final String ADVICE = "; look at the membership in the status of the node";
 
+    private final NodeId self;
     private final boolean holdUntilLeader;
     private long reportNanos;
     private long answerNanos;
 
     OpenChanges(NodeConfig config) {
+        this.self = config.raft().self();
         this.holdUntilLeader = config.raft().options().forwardProposals();
         configure(config);
     }
@@ -50,6 +55,17 @@ public final class OpenChanges extends RequestTable<GroupOperation.Change> {
         if (change != null && !change.isHeld() && change.index == 0) {
             change.index = position.index();
             change.entryTerm = position.term();
+        }
+    }
+
+    /** Looks for the unanswered changes among new entries of the log. */
+    public void written(List<Entry> entries) {
+        for (GroupOperation.Change change : open.values()) {
+            for (Entry entry : entries) {
+                if (entry.origin() == Origins.of(self, change.id) && entry.type() == EntryType.MEMBERSHIP) {
+                    appended(new Effects.Appended(change.id, entry.index(), entry.term()));
+                }
+            }
         }
     }
 

@@ -287,16 +287,26 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
         return paused || !undecided.isEmpty();
     }
 
+    /** Fails the commands of earlier terms, so that their clients can use a node whose disk works. */
+    public void diskHangs() {
+        List.copyOf(undecided)
+                .forEach(proposal -> fail(
+                        proposal,
+                        new OutcomeUnknownException(
+                                "the leader has changed, and the disk of this node hangs; the command may take"
+                                        + " effect")));
+    }
+
     /** Handles the commands that can no longer be committed. After the last one, returns all commands to submit. */
     List<Request.Propose<R>> decide(RaftStatus status, long nowNanos) {
-        long lastHeldId = 0;
+
         while (!undecided.isEmpty()) {
             Request.Propose<R> lost = undecided.iterator().next();
             if (lost.term >= committedTerm) {
                 return List.of();
             }
             // On a leader, no other command may come between those of a batch.
-            boolean splitsBatch = lost.onLeader && lost.follows && lost.firstId != lastHeldId + 1;
+            boolean splitsBatch = lost.onLeader && lost.inBatch;
             if (lost.inDoubt) {
                 fail(
                         lost,
@@ -311,7 +321,6 @@ public final class OpenProposals<R> extends RequestTable<Request.Propose<R>> {
                 byPosition.remove(positionOf(lost));
                 lost.index = 0;
                 lost.held(nowNanos);
-                lastHeldId = lost.firstId;
             }
         }
         paused = false;

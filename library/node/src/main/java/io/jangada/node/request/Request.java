@@ -79,8 +79,8 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** The id on arrival. A command that is submitted again gets a new {@link #id}. */
         long firstId;
 
-        /** True if another command precedes this one in its batch. */
-        boolean follows;
+        /** True if this is one of several commands of one call. */
+        boolean inBatch;
 
         /** True if this node led when the command was submitted. */
         boolean onLeader;
@@ -160,7 +160,8 @@ public abstract sealed class Request permits Request.Propose, Request.Read, Grou
         /** Adds a command to the batch of this one, directly after it. */
         public void follow(Propose<R> other) {
             next = other;
-            other.follows = true;
+            inBatch = true;
+            other.inBatch = true;
         }
 
         /** Removes and returns the command that follows in the batch, or returns null. */

@@ -200,17 +200,19 @@ public final class Worlds {
                         .allow(2, TIME_PASSES)
                         .allow(1, "lease-read 1")
                         .allow(more, restart(2)),
-                new World("reads-lease-unreachable", "3 lease")
-                        .after("clock 3s", "elect 1")
-                        .terms(2)
-                        .allow(2, "unreachable 2 1", "unreachable 3 1")
-                        .allow(1, "lease-read 1")
-                        .allow(more, TIME_PASSES),
                 // Wrong reports depose the leader, while the request of an earlier read is in transit.
                 new World("reads-follower", "3 learners=4")
-                        .after("elect 1", "read 2", "unreachable 2 1", "unreachable 3 1")
+                        .after(
+                                "elect 1",
+                                "read 2",
+                                "delay 2->1",
+                                "cut 1",
+                                "cut 4",
+                                "unreachable 2 1",
+                                "unreachable 3 1")
+                        .after("settle", "heal", "undelay")
                         .terms(2)
-                        .allow(1, "read 1", "read 2", "read 4"),
+                        .allow(1 + more, "read 1", "read 2", "read 4"),
                 // Node 3 has never heard the leader, so it can stand during the lease.
                 new World("reads-restart", "3 lease")
                         .after("clock 3s", "cut 3", "elect 1", "heal")

@@ -36,7 +36,10 @@ final class LeaderFailures {
             // Some runs lack the report of one follower.
             for (SimNode node : others.subList(group.chance().below(2), others.size())) {
                 long delayNanos = CalmGroup.DELIVERY_NANOS + group.chance().between(0, 5 * CalmGroup.MILLI);
-                group.afterNanos(delayNanos, () -> group.network().reportUnreachable(node.id(), leader.id()));
+                for (int report = 1; report <= 2; report++) {
+                    group.afterNanos(
+                            report * delayNanos, () -> group.network().reportUnreachable(node.id(), leader.id()));
+                }
             }
         });
         group.after(6, this::requireNoFailedCommand);

@@ -139,16 +139,16 @@ public final class SimNetwork {
     void detach(NodeId node) {
         receivers.remove(node);
         attachments.remove(node);
-        receivers.keySet().forEach(peer -> mayReportUnreachable(peer, node));
+        receivers.keySet().forEach(other -> mayReportUnreachable(other, node));
     }
 
     /** Reports can be missing, late, or wrong: after a failed link or a broken connection, the peer still runs. */
-    private void mayReportUnreachable(NodeId node, NodeId peer) {
+    private void mayReportUnreachable(NodeId observer, NodeId suspect) {
         if (world.plan().has(Fault.NOT_SENT) && !calm && reports.chance(0.8)) {
             world.scheduler()
                     .after(
                             reports.exponential(world.plan().timing().heartbeatIntervalNanos()),
-                            () -> reportUnreachable(node, peer));
+                            () -> reportUnreachable(observer, suspect));
         }
     }
 
