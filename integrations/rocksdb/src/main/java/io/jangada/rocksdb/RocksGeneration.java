@@ -2,6 +2,7 @@ package io.jangada.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.api.DamagedStateException;
 import io.jangada.api.internal.FileErrors;
 import io.jangada.api.internal.PrivateFiles;
 import io.jangada.core.model.LogPosition;
@@ -27,7 +28,8 @@ import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
 /**
- * One open database with its uncommitted changes. A restore replaces it by the next one. Not thread-safe.
+ * One open database with its uncommitted changes. A restore replaces it by the next one. Only {@link #freeMemory} is
+ * thread-safe.
  *
  * <p>The write-ahead log is off, because the Raft log has all commands. Data, sessions and position share one column
  * family, whose memory tables reach the disk in order. So after a crash, the database has the state of some commit.
@@ -44,37 +46,48 @@ final class RocksGeneration implements AutoCloseable {
     private static final byte FORMAT = 1;
     private static final int POSITION_BYTES = 1 + 2 * Long.BYTES;
 
+    /** A cleared batch keeps its buffer, so a larger one is replaced. */
+    private static final int KEPT_BATCH_BYTES = 16 << 10;
+
     final Path folder;
+    final RocksFileCheck files;
+    private final RocksMemory memory;
     private final RocksDB db;
     private final ReadOptions reads = new ReadOptions();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-    private final WriteBatchWithIndex changes = new WriteBatchWithIndex(true);
+    private WriteBatchWithIndex changes = new WriteBatchWithIndex(true);
+    private long changedBytes;
 
-    private RocksGeneration(Path folder, RocksDB db) {
+    private RocksGeneration(Path folder, RocksDB db, RocksMemory memory) {
+        this.files = new RocksFileCheck(folder);
+        this.memory = memory;
         this.folder = folder;
         this.db = db;
     }
 
-    static RocksGeneration open(Path folder, Options options) throws IOException {
+    static RocksGeneration open(Path folder, Options options, RocksMemory memory) throws IOException {
         try {
             return new RocksGeneration(
                     folder,
-                    RocksDB.open(options, PrivateFiles.createFolders(folder).toString()));
+                    RocksDB.open(options, PrivateFiles.createFolders(folder).toString()),
+                    memory);
         } catch (RocksDBException e) {
             throw failure("open", folder, e);
         }
     }
 
-    private static IOException failure(String action, Path folder, RocksDBException cause) {
+    static IOException failure(String action, Path folder, RocksDBException cause) {
         String text = "Cannot " + action + " the database in " + folder + ": " + cause.getMessage();
         boolean damaged =
                 cause.getStatus() != null && cause.getStatus().getCode() == org.rocksdb.Status.Code.Corruption;
-        return new IOException(
-                damaged
-                        ? text + ". Stop the node and delete " + folder.getParent()
-                                + ". The node rebuilds it from its snapshot and log"
-                        : FileErrors.explained(text, cause),
-                cause);
+        IOException failure = damaged
+                ? new DamagedStateException(text
+                        + ". It is damaged. If the group has an intact replica, stop this node and delete "
+                        + folder.getParent() + ": the next start rebuilds it. Otherwise keep the folder, because the"
+                        + " snapshots share its files, and start a new group from a backup")
+                : new IOException(FileErrors.explained(text, cause));
+        failure.initCause(cause);
+        return failure;
     }
 
     static byte[] key(byte section, byte[] key) {
@@ -91,6 +104,7 @@ final class RocksGeneration implements AutoCloseable {
 
     /** A value of null deletes the key. */
     void set(byte[] key, byte @Nullable [] value) {
+        changedBytes += key.length + (value == null ? 0 : value.length);
         try {
             if (value == null) {
                 changes.delete(key);
@@ -149,6 +163,12 @@ final class RocksGeneration implements AutoCloseable {
         try {
             db.write(unlogged, changes);
             changes.clear();
+            if (changedBytes > KEPT_BATCH_BYTES) {
+                changes.close();
+                changes = new WriteBatchWithIndex(true);
+            }
+            changedBytes = 0;
+            memory.charge(this, db.getLongProperty("rocksdb.cur-size-active-mem-table"));
         } catch (RocksDBException e) {
             throw failure("write to", folder, e);
         }
@@ -170,6 +190,17 @@ final class RocksGeneration implements AutoCloseable {
         }
     }
 
+    /** Starts to flush the memory table, unless the database is closed. */
+    synchronized void freeMemory(boolean waits) {
+        try (FlushOptions flush = new FlushOptions().setWaitForFlush(waits).setAllowWriteStall(true)) {
+            if (db.isOwningHandle()) {
+                db.flush(flush);
+            }
+        } catch (RocksDBException e) {
+            return; // The caller can be another group. RocksDB fails the next write of this one.
+        }
+    }
+
     /** Flushes the commits, and links the files into a new folder. */
     void checkpoint(Path target) throws IOException {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
@@ -181,7 +212,8 @@ final class RocksGeneration implements AutoCloseable {
 
     /** Discards the changes. RocksDB flushes the commits. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        memory.release(this);
         changes.close();
         db.close();
         unlogged.close();

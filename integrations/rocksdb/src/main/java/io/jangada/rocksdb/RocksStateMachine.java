@@ -30,6 +30,7 @@ import org.rocksdb.Options;
 public final class RocksStateMachine<R> implements DurableStateMachine<R>, Queryable, Closeable {
     private final Path folder;
     private final Options options;
+    private final RocksMemory memory;
     private final RocksLogic<R> logic;
     private final Runnable afterClose;
 
@@ -45,9 +46,11 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
         void run(RocksGeneration fresh) throws IOException;
     }
 
-    RocksStateMachine(Path folder, Options options, RocksLogic<R> logic, Runnable afterClose) throws IOException {
+    RocksStateMachine(Path folder, Options options, RocksMemory memory, RocksLogic<R> logic, Runnable afterClose)
+            throws IOException {
         this.folder = PrivateFiles.createFolders(folder);
         this.options = options;
+        this.memory = memory;
         this.logic = logic;
         this.afterClose = afterClose;
         List<Path> content = RocksFolders.list(folder);
@@ -61,7 +64,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
                 RocksFolders.delete(each);
             }
         }
-        RocksGeneration opened = RocksGeneration.open(database(), options);
+        RocksGeneration opened = RocksGeneration.open(database(), options, memory);
         try {
             position = opened.position();
         } catch (IOException | RuntimeException e) {
@@ -81,6 +84,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
             throw new IllegalStateException(
                     "Cannot use the state machine in " + folder + ": it is closed. Close its node first");
         }
+        open.files.requireUndamaged();
         return open;
     }
 
@@ -135,10 +139,14 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
         position = new LogPosition(index, term);
     }
 
-    /** Commands wait until the memory table is on the disk. A failure ends only this snapshot. */
+    /**
+     * Commands wait until the memory table is on the disk. Damage stops the node; any other failure ends only this
+     * snapshot.
+     */
     @Override
     public synchronized Optional<StateSnapshot> snapshot() {
-        Linked snapshot = new Linked(folder.resolve("snapshot-" + UUID.randomUUID() + RocksFolders.TEMPORARY));
+        Linked snapshot =
+                new Linked(folder.resolve("snapshot-" + UUID.randomUUID() + RocksFolders.TEMPORARY), data().files);
         try {
             data().checkpoint(snapshot.files);
         } catch (IOException e) {
@@ -149,9 +157,11 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
 
     private static final class Linked implements StateSnapshot {
         private final Path files;
+        private final RocksFileCheck check;
         private @Nullable IOException failure;
 
-        Linked(Path files) {
+        Linked(Path files, RocksFileCheck check) {
+            this.check = check;
             this.files = files;
         }
 
@@ -160,6 +170,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
             if (failure != null) {
                 throw failure;
             }
+            check.verifyCheckpoint(files);
             return RocksFolders.list(files).stream()
                     .map(file -> StateFile.at(file).withoutDigest())
                     .toList();
@@ -208,7 +219,10 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
             for (StateFile file : files) {
                 RocksFolders.place(file, staged);
             }
-            try (RocksGeneration fresh = RocksGeneration.open(staged, options)) {
+            if (!files.isEmpty()) {
+                RocksFileCheck.verifyReceived(staged);
+            }
+            try (RocksGeneration fresh = RocksGeneration.open(staged, options, memory)) {
                 filling.run(fresh);
                 fresh.commit(at.index(), at.term(), sessions, fresh.sessions().keySet());
                 fresh.flush();
@@ -221,7 +235,7 @@ public final class RocksStateMachine<R> implements DurableStateMachine<R>, Query
         }
         current = null;
         old.close();
-        current = RocksGeneration.open(database(), options);
+        current = RocksGeneration.open(database(), options, memory);
         position = at;
         RocksFolders.delete(old.folder);
     }

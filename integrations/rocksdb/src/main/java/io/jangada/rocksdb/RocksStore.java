@@ -56,6 +56,7 @@ public final class RocksStore implements AutoCloseable {
     private final WriteBufferManager memoryTables;
     private final BloomFilter filter = new BloomFilter(10);
     private final Options options;
+    private final RocksMemory memory;
 
     /** The groups whose database is in use. A value is empty while it is opened or deleted. */
     private final Map<GroupId, Optional<RocksStateMachine<?>>> inUse = new HashMap<>();
@@ -67,6 +68,7 @@ public final class RocksStore implements AutoCloseable {
         this.lock = lock;
         cache = new LRUCache(memoryBytes);
         memoryTables = new WriteBufferManager(memoryBytes / 2, cache);
+        memory = new RocksMemory(cache, memoryBytes / 2);
         options = new Options()
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(new BlockBasedTableConfig()
@@ -184,7 +186,7 @@ public final class RocksStore implements AutoCloseable {
         try {
             AtomicBoolean released = new AtomicBoolean();
             RocksStateMachine<R> machine =
-                    new RocksStateMachine<>(folder.resolve(group.toString()), options, logic, () -> {
+                    new RocksStateMachine<>(folder.resolve(group.toString()), options, memory, logic, () -> {
                         if (!released.getAndSet(true)) {
                             release(group);
                         }

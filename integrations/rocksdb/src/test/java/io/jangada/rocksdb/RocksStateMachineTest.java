@@ -16,6 +16,7 @@ import io.jangada.testkit.conformance.ConformanceSuite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -145,6 +146,23 @@ final class RocksStateMachineTest {
                 assertThat(machine.storedSessions()).containsOnlyKeys("s-" + index);
                 assertThat(RocksFolders.list(folder.resolve("1"))).hasSize(1);
             }
+        }
+    }
+
+    @Test
+    void idleGroupsDoNotKeepMoreChangesInMemoryThanTheLimit(@TempDir Path folder) throws IOException {
+        try (RocksStore store = RocksStore.open(folder, 8 << 20)) {
+            for (int group = 1; group <= 40; group++) {
+                RocksStateMachine<String> machine = store.open(new GroupId(group), COUNTING);
+                machine.apply(1, 1, new byte[512 << 10]);
+                machine.commit(1, 1, Map.of(), Set.of());
+            }
+            int unwritten = 0;
+            for (int group = 1; group <= 40; group++) {
+                List<Path> files = RocksFolders.list(folder.resolve(new GroupId(group) + "/0"));
+                unwritten += files.stream().anyMatch(file -> file.toString().endsWith(".sst")) ? 0 : 1;
+            }
+            assertThat(unwritten).isBetween(1, 16);
         }
     }
 }

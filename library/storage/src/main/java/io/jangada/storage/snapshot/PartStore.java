@@ -140,7 +140,8 @@ public final class PartStore {
                 throw new DamagedStateException("cannot take a snapshot: the file " + path
                         + " of the state machine is damaged. It is the same file as " + name + " in "
                         + disk.location()
-                        + ". Restart this node: it then restores its state from its log or from another member");
+                        + ". Restart this node to rebuild its state from another member."
+                        + " An only replica needs a backup");
             }
         }
     }
