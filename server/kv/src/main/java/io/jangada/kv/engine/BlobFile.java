@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -26,7 +28,10 @@ record BlobFile(Path path, long totalBytes, long garbageBytes) {
     private static final Pattern LISTED =
             Pattern.compile("blob_file_number: (\\d+) .*?total_blob_bytes: (\\d+) .*?garbage_blob_bytes: (\\d+)");
 
-    private static final int MAGIC = 2_395_959;
+    /** The header has no checksum, but is constant: magic number, version 1, column family 0, LZ4, and no expiry. */
+    private static final byte[] HEADER =
+            HexFormat.of().parseHex("378f2400" + "01000000" + "00000000" + "0004" + "00".repeat(16));
+
     private static final int HEADER_BYTES = 30;
     private static final int FOOTER_BYTES = 32;
     /** A record begins with the lengths of key and value, an expiry, and the checksums of these and of its data. */
@@ -54,7 +59,7 @@ record BlobFile(Path path, long totalBytes, long garbageBytes) {
     static void read(Path file, Consumer<byte[]> keys) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             long left = Files.size(file) - HEADER_BYTES - FOOTER_BYTES;
-            require(file, left >= 0 && take(in, HEADER_BYTES).getInt(0) == MAGIC);
+            require(file, left >= 0 && Arrays.equals(in.readNBytes(HEADER_BYTES), HEADER));
             while (left > 0) {
                 ByteBuffer header = take(in, RECORD_HEADER_BYTES);
                 require(file, header.getInt(CHECKED_HEADER_BYTES) == checksum(header, CHECKED_HEADER_BYTES));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -32,6 +33,7 @@ final class RocksCapture implements Engine.Capture {
     /** RocksDB's Java API cannot wait for a flush without starting another one. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    private final RocksDatabase owner;
     private final RocksDB db;
     private final Path folder;
     private final StoreFolder home;
@@ -39,7 +41,7 @@ final class RocksCapture implements Engine.Capture {
     private final List<StateFile> files = new ArrayList<>();
     private final CompletableFuture<Void> collected;
     private @Nullable Exception failure;
-    /** The names of the tables and files of values that are in no earlier snapshot. */
+    /** The names of the files with checksums that may be in no earlier snapshot. */
     private final List<String> newFiles = new ArrayList<>();
 
     private @Nullable Options options;
@@ -47,6 +49,7 @@ final class RocksCapture implements Engine.Capture {
 
     /** Captures the database with this number. Does not wait for the disk. */
     RocksCapture(RocksDatabase database, StoreFolder home, long number) {
+        this.owner = database;
         this.db = database.db();
         this.folder = home.database(number);
         this.home = home;
@@ -85,6 +88,7 @@ final class RocksCapture implements Engine.Capture {
         for (String name : newFiles) {
             requireIntact(name);
         }
+        owner.verifiedFiles = files.stream().map(StateFile::name).collect(Collectors.toSet());
         return List.copyOf(files);
     }
 
@@ -101,11 +105,13 @@ final class RocksCapture implements Engine.Capture {
         Path source = folder.resolve(name);
         Path target = gathered.resolve(name);
         if (StoreFolder.isImmutable(name)) {
-            if (!StoreFolder.isShared(source)) {
+            // A link alone can be from a copy of the folder.
+            if (!owner.verifiedFiles.contains(name) || !StoreFolder.isShared(source)) {
                 newFiles.add(name);
             }
             StoreFolder.link(StateFile.at(source), target);
         } else if (name.startsWith(MANIFEST)) {
+            newFiles.add(name);
             // RocksDB appends to this file meanwhile. Only the beginning describes the captured tables.
             try (InputStream in = Files.newInputStream(source)) {
                 PrivateFiles.write(target, in.readNBytes(Math.toIntExact(manifestBytes)));
@@ -126,7 +132,11 @@ final class RocksCapture implements Engine.Capture {
     private void requireIntact(String name) throws IOException {
         Path table = folder.resolve(name);
         try {
-            verify(home.captureFolder().resolve(name));
+            if (name.startsWith(MANIFEST)) {
+                openCaptured();
+            } else {
+                verify(home.captureFolder().resolve(name));
+            }
         } catch (RocksDBException | DamagedStoreException e) {
             if (e instanceof RocksDBException rocks && !RocksDatabase.isDamage(rocks)) {
                 throw new IOException(
@@ -140,7 +150,8 @@ final class RocksCapture implements Engine.Capture {
         }
     }
 
-    private static void verify(Path file) throws RocksDBException, IOException {
+    /** Verifies a table or a file of values by its own checksums. */
+    static void verify(Path file) throws RocksDBException, IOException {
         if (file.toString().endsWith(BlobFile.SUFFIX)) {
             BlobFile.read(file, key -> {});
             return;
@@ -152,17 +163,21 @@ final class RocksCapture implements Engine.Capture {
         }
     }
 
+    private RocksDB openCaptured() throws RocksDBException {
+        RocksDB database = captured;
+        if (database == null) {
+            Options few = new Options().setMaxOpenFiles(16);
+            options = few;
+            database = RocksDB.openReadOnly(few, home.captureFolder().toString());
+            captured = database;
+        }
+        return database;
+    }
+
     @Override
     public byte @Nullable [] get(byte[] key) throws IOException {
         try {
-            RocksDB database = captured;
-            if (database == null) {
-                Options few = new Options().setMaxOpenFiles(16);
-                options = few;
-                database = RocksDB.openReadOnly(few, home.captureFolder().toString());
-                captured = database;
-            }
-            return database.get(key);
+            return openCaptured().get(key);
         } catch (RocksDBException e) {
             throw new IOException(
                     "cannot read the snapshot's files in " + home.captureFolder() + ": " + e.getMessage(), e);

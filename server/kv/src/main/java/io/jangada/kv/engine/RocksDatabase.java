@@ -4,6 +4,7 @@ import io.jangada.api.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
@@ -38,6 +39,9 @@ final class RocksDatabase implements AutoCloseable {
     private volatile CompletableFuture<Void> afterFlush = CompletableFuture.completedFuture(null);
 
     private long bytesSinceFlush;
+
+    /** The files of the last capture, which were all verified since the database was opened. */
+    volatile Set<String> verifiedFiles = Set.of();
 
     private RocksDatabase(StoreFolder home, long number, RocksTuning tuning, RocksDB db) {
         this.home = home;

@@ -169,6 +169,18 @@ public final class RocksEngine implements Engine {
     public Engine replaceBy(List<StateFile> files, Filling lastTouches) throws IOException {
         home.removeUnfinished();
         home.fill(files);
+        for (StateFile file : files) {
+            try {
+                if (StoreFolder.isImmutable(file.name())) {
+                    RocksCapture.verify(home.database(StoreFolder.UNFINISHED).resolve(file.name()));
+                }
+            } catch (RocksDBException | DamagedStoreException e) {
+                throw new IOException(
+                        "cannot restore the snapshot: its file " + file.name() + " is damaged (" + e.getMessage()
+                                + "). Replace this member and the one that took the snapshot",
+                        e);
+            }
+        }
         return finish(lastTouches);
     }
 

@@ -3,14 +3,19 @@ package io.jangada.kv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.api.DamagedStateException;
+import io.jangada.api.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the files of a snapshot while writes continue. */
 class RocksCaptureTest {
@@ -56,5 +61,60 @@ class RocksCaptureTest {
         Arrays.fill(large, value);
         batch.put(KEY, large);
         return batch;
+    }
+
+    private static Path find(Path folder, String part) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> String.valueOf(file.getFileName()).contains(part))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** @param at counts from the end if it is negative */
+    private static byte[] flipped(Path file, int at) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        content[Math.floorMod(at, content.length)] ^= 1;
+        return content;
+    }
+
+    /** A hard link can be from a copy of the folder, so it does not prove that a snapshot has checksums of the file. */
+    @ParameterizedTest
+    @CsvSource({
+        ".sst,5,true",
+        ".blob,-35,true",
+        ".blob,4,false",
+        ".blob,13,false",
+        ".blob,20,false",
+        "MANIFEST,-5,false"
+    })
+    @Timeout(120)
+    void noKindOfDamagedFileIsCaptured(String kind, int at, boolean linked, @TempDir Path folder) throws IOException {
+        try (Engine engine = RocksEngine.open(folder.resolve("store"))) {
+            engine.write(put((byte) 1));
+            engine.flush();
+            Path file = find(folder, kind);
+            Files.write(linked ? Files.createLink(folder.resolve("copy"), file) : file, flipped(file, at));
+            try (Engine.Capture capture = engine.capture().orElseThrow()) {
+                assertThatThrownBy(capture::files).isInstanceOf(DamagedStateException.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({".sst,5", ".blob,-35"})
+    @Timeout(120)
+    void aDamagedFileIsNotRestored(String kind, int at, @TempDir Path folder) throws IOException {
+        try (Engine source = RocksEngine.open(folder.resolve("from"));
+                Engine target = RocksEngine.open(folder.resolve("to"))) {
+            source.write(put((byte) 1));
+            try (Engine.Capture capture = source.capture().orElseThrow()) {
+                List<StateFile> files = capture.files();
+                Path file = find(folder.resolve("from"), kind);
+                Files.write(file, flipped(file, at));
+                assertThatThrownBy(() -> target.replaceBy(files, fresh -> {}).close())
+                        .hasMessageContaining("is damaged");
+            }
+        }
     }
 }
